@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -238,6 +239,8 @@ func TestUserRules(t *testing.T) {
 	kind(t, wire.Denied, err, "only the root admin gives admin")
 	_, err = users.ReplaceGrants(ctx, &boss, "boss", produce)
 	kind(t, wire.Denied, err, "own grants")
+	_, err = users.ReplaceGrants(ctx, &boss, RootName, produce)
+	kind(t, wire.Denied, err, "root admin's grants")
 	kind(t, wire.Denied, users.Delete(ctx, &boss, "boss"), "themselves")
 	kind(t, wire.Denied, users.Delete(ctx, &boss, RootName), "root")
 	kind(t, wire.NotFound, users.Delete(ctx, &boss, "x"), "no such user")
@@ -271,54 +274,88 @@ func TestUserRules(t *testing.T) {
 
 // covers: access-is-kept, no-secret-anywhere
 func TestRandomRootPassword(t *testing.T) {
-	w := &world{State: meta.NewState()}
-	c := New(Options{State: w, Cost: bcrypt.MinCost})
-	mem := vfs.NewMem()
-	require.NoError(t, mem.MkdirAll("data", 0o700))
-	require.NoError(t, mem.SyncDir("."))
-	var log bytes.Buffer
-	b := Bootstrap{Control: c, Propose: w, FS: mem, File: "data/admin-password", Logger: slog.New(slog.NewTextHandler(&log, nil))}
-	require.NoError(t, b.EnsureRoot(t.Context(), ""))
-	f, err := mem.OpenFile("data/admin-password", 0, 0)
-	require.NoError(t, err)
-	content := make([]byte, passwordLen)
-	_, err = f.ReadAt(content, 0)
-	require.NoError(t, err)
-	require.NoError(t, f.Close())
-	_, err = c.Check(t.Context(), RootName, string(content))
-	require.NoError(t, err)
-	require.NotContains(t, log.String(), string(content))
-	require.Contains(t, log.String(), "admin-password")
-
-	// A second start changes nothing.
-	before := len(w.entries)
-	require.NoError(t, b.EnsureRoot(t.Context(), "another"))
-	require.Len(t, w.entries, before)
-
-	// The file outlives a power loss, and goes when another node was faster.
-	mem.DropUnsynced()
-	b.Control, b.Propose = New(Options{State: meta.NewState(), Cost: bcrypt.MinCost}), conflict{}
-	require.NoError(t, b.EnsureRoot(t.Context(), ""))
-	_, err = mem.Stat("data/admin-password")
-	require.ErrorIs(t, err, os.ErrNotExist)
-	kept, err := mem.OpenFile(b.File, os.O_RDWR|os.O_CREATE, 0o600)
-	require.NoError(t, err)
-	_, err = kept.WriteAt(content, 0)
-	require.NoError(t, err)
-	require.NoError(t, kept.Close())
-
-	// A node that crashed between file and entry takes the same password again.
-	w2 := &world{State: meta.NewState()}
-	b.Control, b.Propose = New(Options{State: w2, Cost: bcrypt.MinCost}), w2
-	require.NoError(t, b.EnsureRoot(t.Context(), ""))
-	_, err = b.Control.Check(t.Context(), RootName, string(content))
-	require.NoError(t, err)
+	const foreign = "the password of a cluster that was here before"
+	for _, taken := range []bool{false, true} {
+		dir := t.TempDir()
+		var log bytes.Buffer
+		b := bootstrap(&world{State: meta.NewState()}, vfs.OS(), dir)
+		b.Logger = slog.New(slog.NewTextHandler(&log, nil))
+		pattern := b.File
+		if taken {
+			pattern += ".[0-9]*"
+			require.NoError(t, os.WriteFile(b.File, []byte(foreign), 0o644))
+		}
+		for _, password := range []string{"", "", "another"} { // later starts change nothing
+			require.NoError(t, b.EnsureRoot(t.Context(), password))
+		}
+		files, err := filepath.Glob(pattern)
+		require.NoError(t, err)
+		require.Len(t, files, 1)
+		info, err := os.Stat(files[0])
+		require.NoError(t, err)
+		require.EqualValues(t, 0o600, info.Mode())
+		require.NotContains(t, log.String(), logsIn(t, b, files[0]))
+		require.Contains(t, log.String(), files[0])
+		first, err := os.ReadFile(b.File)
+		require.NoError(t, err)
+		require.Equal(t, taken, string(first) == foreign)
+	}
 }
 
-type conflict struct{}
+// The answer to the proposal is lost, then the power. The next start leaves one file if the password is the root admin's, else none.
+//
+// covers: access-is-kept
+func TestRandomRootPasswordAfterACrash(t *testing.T) {
+	for _, outcome := range []string{"applied", "lost", "another node was faster"} {
+		w, mem := &world{State: meta.NewState()}, vfs.NewMem()
+		require.NoError(t, mem.MkdirAll("data", 0o700))
+		require.NoError(t, mem.SyncDir("."))
+		b, proposal := bootstrap(w, mem, "data"), &unanswered{}
+		b.Propose = proposal
+		kind(t, wire.Unavailable, b.EnsureRoot(t.Context(), ""), "")
+		mem.DropUnsynced()
+		b, want := bootstrap(w, mem, "data"), 1
+		switch outcome {
+		case "applied":
+			require.NoError(t, w.Apply(1, proposal.entry))
+		case "another node was faster":
+			require.NoError(t, b.EnsureRoot(t.Context(), "theirs"))
+			want = 0
+		}
+		require.NoError(t, b.EnsureRoot(t.Context(), ""))
+		files, err := mem.ReadDir("data")
+		require.NoError(t, err)
+		require.Len(t, files, want, outcome)
+		if want == 1 {
+			mem.DropUnsynced()
+			logsIn(t, b, b.File)
+		}
+	}
+}
 
-func (conflict) Propose(context.Context, meta.Entry) (uint64, error) {
-	return 0, wire.Refuse(wire.Conflict, "user exists")
+func bootstrap(w *world, disk vfs.FS, dir string) *Bootstrap {
+	return &Bootstrap{
+		Control: New(Options{State: w, Cost: bcrypt.MinCost}), Propose: w, FS: disk, File: filepath.Join(dir, "admin-password"),
+		Logger: slog.New(slog.DiscardHandler),
+	}
+}
+
+// logsIn returns the password in a file, which must be the root admin's.
+func logsIn(t *testing.T, b *Bootstrap, file string) string {
+	t.Helper()
+	content, err := vfs.ReadFile(b.FS, file)
+	require.NoError(t, err)
+	password := strings.TrimSpace(string(content))
+	_, err = b.Control.Check(t.Context(), RootName, password)
+	require.NoError(t, err)
+	return password
+}
+
+type unanswered struct{ entry meta.Entry }
+
+func (u *unanswered) Propose(_ context.Context, e meta.Entry) (uint64, error) {
+	u.entry = e
+	return 0, wire.Refuse(wire.Unavailable, "no answer")
 }
 
 func BenchmarkCheckVerified(b *testing.B) {

@@ -58,6 +58,31 @@ func (id *Identity) Owns(t *Topic) bool { return id.Admin || t.Owner != "" && t.
 // Reads tells whether the identity may read the topic's record and listing.
 func (id *Identity) Reads(t *Topic) bool { return id.Owns(t) || id.Touches(t.Name) }
 
+// MayReplaceGrants refuses all but admins, and them their own grants and the root admin's.
+func (id *Identity) MayReplaceGrants(user string) error {
+	switch {
+	case !id.Admin:
+		return errNeedsAdmin
+	case user == id.Name:
+		return wire.Refuse(wire.Denied, "nobody changes their own grants")
+	case user == RootName && !id.Root:
+		return wire.Refuse(wire.Denied, "the root admin's grants cannot be changed")
+	}
+	return nil
+}
+
+// MayChangePassword lets users change their own password, and admins that of anybody but the root admin.
+func (id *Identity) MayChangePassword(user string) error {
+	switch {
+	case user == id.Name:
+	case !id.Admin:
+		return errNeedsAdmin
+	case user == RootName && !id.Root:
+		return wire.Refuse(wire.Denied, "the root admin's password is changed by the root admin")
+	}
+	return nil
+}
+
 // matches tells whether a pattern is the name, or is a prefix of it that ends in '*'.
 func matches(patterns []string, name string) bool {
 	for _, p := range patterns {

@@ -6,10 +6,10 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
 	"log/slog"
-	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"narad.example/narad/meta"
@@ -29,20 +29,27 @@ type Bootstrap struct {
 	Logger  *slog.Logger
 }
 
-// EnsureRoot creates the root admin when there is none yet, and does nothing when there is. Without a password it takes a random
-// one and leaves it in File, mode 0600, on disk before the user exists: a crash in between leaves no cluster that nobody can
-// enter. A retry takes the password that is already there. When another node was faster, the file is removed again.
+// EnsureRoot creates the root admin when there is none yet. Without a password it takes a random one, which is on disk before the user
+// exists, so that a crash leaves no cluster that nobody can enter. It gets the name File only once it is known to be the root admin's.
+// After an error of kind Unavailable another call goes on with the same password.
 func (b *Bootstrap) EnsureRoot(ctx context.Context, password string) error {
 	if !b.Control.Enabled() {
 		return nil
 	}
-	if _, ok := b.Control.state.User(RootName); ok {
+	if _, ok := b.Control.state.User(RootName); !ok {
+		if err := b.create(ctx, password); err != nil && wire.KindOf(err) != wire.Conflict {
+			return err
+		}
+	}
+	if password != "" {
 		return nil
 	}
-	random := password == ""
-	if random {
-		var err error
-		if password, err = b.keep(); err != nil {
+	return b.publish()
+}
+
+func (b *Bootstrap) create(ctx context.Context, password string) (err error) {
+	if password == "" {
+		if password, err = b.draw(); err != nil {
 			return fmt.Errorf("keep the root admin's password: %w", err)
 		}
 	}
@@ -53,51 +60,52 @@ func (b *Bootstrap) EnsureRoot(ctx context.Context, password string) error {
 	now := time.Now().UnixMilli()
 	root := meta.User{Name: RootName, Hash: hash, Root: true, CreatedAtMS: now, UpdatedAtMS: now}
 	_, err = b.Propose.Propose(ctx, meta.PutUser{User: root, Create: true})
-	switch {
-	case err == nil:
-		if random {
-			b.Logger.Warn("the root admin has a random password; read it and remove the file", "user", RootName, "file", b.File)
-		}
-		return nil
-	case wire.KindOf(err) == wire.Conflict:
-		if random {
-			return b.FS.Remove(b.File)
-		}
-		return nil
-	}
 	return err
 }
 
-// keep returns the password in File, which it writes first when there is none.
-func (b *Bootstrap) keep() (string, error) {
-	f, err := b.FS.OpenFile(b.File, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return "", err
+// pending is the file of a password that this node has proposed, or is about to.
+func (b *Bootstrap) pending() string { return b.File + ".pending" }
+
+// draw returns the pending password, which it writes first when there is none.
+func (b *Bootstrap) draw() (string, error) {
+	kept, err := vfs.ReadFile(b.FS, b.pending())
+	if !errors.Is(err, fs.ErrNotExist) {
+		return strings.TrimSpace(string(kept)), err
 	}
-	password, err := readOrWrite(f)
-	if err = errors.Join(err, f.Close()); err != nil {
-		return "", err
-	}
-	return password, b.FS.SyncDir(filepath.Dir(b.File)) // its name must outlive a power loss too
+	var raw [24]byte
+	_, _ = rand.Read(raw[:]) // never fails
+	password := base64.RawURLEncoding.EncodeToString(raw[:])
+	return password, vfs.WriteFile(b.FS, b.pending(), []byte(password+"\n"), 0o600)
 }
 
-func readOrWrite(f vfs.File) (string, error) {
-	old := make([]byte, passwordLen)
-	n, err := f.ReadAt(old, 0)
-	if n == len(old) {
-		return string(old), nil
+// publish hands the pending password to the operator if it is the root admin's, and removes it if another node was faster. Only the hash
+// tells which: a proposal may have been applied although its answer was lost. A file that is there already is somebody else's and stays.
+func (b *Bootstrap) publish() error {
+	kept, err := vfs.ReadFile(b.FS, b.pending())
+	root, known := b.Control.state.User(RootName)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	case !known:
+		return wire.Refuse(wire.Unavailable, "the root admin has not reached this node yet")
+	case !b.Control.same(&root, strings.TrimSpace(string(kept))):
+		return b.FS.Remove(b.pending())
 	}
-	if err != nil && !errors.Is(err, io.EOF) {
-		return "", err
+	name := b.File
+	for n := time.Now().Unix(); ; n++ {
+		if _, err = b.FS.Stat(name); err != nil {
+			break
+		}
+		name = fmt.Sprintf("%s.%d", b.File, n)
 	}
-	raw := make([]byte, base64.RawURLEncoding.DecodedLen(passwordLen))
-	_, _ = rand.Read(raw) // never fails
-	password := base64.RawURLEncoding.EncodeToString(raw)
-	if _, err = f.WriteAt([]byte(password+"\n"), 0); err != nil {
-		return "", err
+	if !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
-	return password, f.Sync()
+	if err = b.FS.Rename(b.pending(), name); err != nil {
+		return err
+	}
+	b.Logger.Warn("the root admin has a random password; read it and remove the file", "user", RootName, "file", name)
+	return b.FS.SyncDir(filepath.Dir(name))
 }
-
-// passwordLen is the length of the random password in characters: 24 random bytes.
-const passwordLen = 32

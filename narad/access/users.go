@@ -112,14 +112,14 @@ func (s *Users) Delete(ctx context.Context, by *Identity, name string) error {
 	return err
 }
 
-// ReplaceGrants replaces all grants of a user. Nobody changes their own.
+// ReplaceGrants replaces all grants of a user. Nobody changes their own or the root's.
 func (s *Users) ReplaceGrants(ctx context.Context, by *Identity, name string, grants []wire.Grant) (wire.User, error) {
+	if err := by.MayReplaceGrants(name); err != nil {
+		return wire.User{}, err
+	}
 	u, err := s.find(by, name)
 	if err != nil {
 		return wire.User{}, err
-	}
-	if u.Name == by.Name {
-		return wire.User{}, wire.Refuse(wire.Denied, "nobody changes their own grants")
 	}
 	if p := s.mayGive(by, grants); p != nil {
 		return wire.User{}, p
@@ -134,23 +134,19 @@ func (s *Users) ReplaceGrants(ctx context.Context, by *Identity, name string, gr
 // ChangePassword changes the caller's own password, which takes the current one, or as an admin another user's. The root's is
 // changed by the root alone.
 func (s *Users) ChangePassword(ctx context.Context, by *Identity, name string, req wire.ChangePassword) error {
-	own := name == by.Name
-	if !own && !by.Admin {
-		return errNeedsAdmin
+	if err := by.MayChangePassword(name); err != nil {
+		return err
 	}
 	u, ok := s.control.state.User(name)
 	if !ok {
 		return errNoUser
 	}
-	if u.Root && !by.Root {
-		return wire.Refuse(wire.Denied, "the root admin's password is changed by the root admin")
+	if name == by.Name && !s.control.same(&u, req.CurrentPassword) {
+		return wire.Refuse(wire.Denied, "current_password is wrong")
 	}
 	hash, err := s.control.Hash(req.NewPassword)
 	if err != nil {
 		return err
-	}
-	if own && !s.control.same(&u, req.CurrentPassword) {
-		return wire.Refuse(wire.Denied, "current_password is wrong")
 	}
 	u.Hash = hash
 	return s.put(ctx, &u)
