@@ -164,14 +164,11 @@ var (
 	errInsecure = wire.Refuse(wire.Denied, "remotes require security")
 )
 
-// topic finds a topic that the caller may touch as allowed says. A name that does not exist is a 404 only to whom a grant shows it.
+// topic finds a topic that the caller may touch as allowed says.
 func (c *call) topic(name string, allowed func(*access.Topic) bool) (access.Topic, error) {
 	t, ok := c.s.o.Control.Find(name)
 	if !ok {
 		t.Name = name
-		if !c.id.Touches(name) {
-			return t, errNoGrant
-		}
 		return t, errNoTopic
 	}
 	if !allowed(&t) {

@@ -8,26 +8,30 @@ import (
 	"narad.example/narad/wire"
 )
 
-func attach(c *call, req wire.AttachChild) (answer, error) {
-	if err := c.knows(req); err != nil {
-		return answer{}, err
-	}
+// attach reads the body first, since it says what to audit. What is wrong with it is told only to whom the parent belongs.
+func attach(c *call) (answer, error) {
+	var req wire.AttachChild
 	parent := c.r.PathValue("topic")
-	c.target = parent + "/" + req.Child
-	if req.Remote != "" {
+	bad := c.decode(maxBody, wire.Invalid, &req)
+	if bad == nil {
+		c.target, bad = parent+"/"+req.Child, c.knows(req)
+	}
+	if bad == nil && req.Remote != "" {
 		c.event, c.remoteEvent = "remote_child.create", true
 		return attachRemote(c, parent, req)
 	}
-	switch {
+	switch _, err := c.topic(parent, c.id.Owns); {
+	case err != nil:
+		return answer{}, err
+	case bad != nil:
+		return answer{}, bad
 	case req.RemoteTopic != "" || req.From != "" || req.Lanes != 0 || req.DryRun:
 		return answer{}, wire.Refuse(wire.Invalid, "remote_topic, from, lanes and dry_run need remote")
 	case req.Child == "":
 		return answer{}, wire.Refuse(wire.Invalid, "child required")
 	}
-	for _, name := range []string{parent, req.Child} { // a local attach needs both topics
-		if _, err := c.topic(name, c.id.Owns); err != nil {
-			return answer{}, err
-		}
+	if _, err := c.topic(req.Child, c.id.Owns); err != nil { // a local attach needs both topics
+		return answer{}, err
 	}
 	t, err := c.s.o.Topics.AttachLocal(c.ctx(), parent, req)
 	return okWith(shown(c, t), err)
@@ -57,6 +61,10 @@ func attachRemote(c *call, parent string, req wire.AttachChild) (answer, error) 
 	}, nil)
 }
 
+// senderAgent is the User-Agent of a link's checks. A sender asks only whether there is a remote child, and one of an older release cannot
+// read a listing with link objects: it would go on sending into a loop. So senders get the remote's name.
+const senderAgent = "narad-remote"
+
 func listChildren(c *call, t *access.Topic) (answer, error) {
 	partitions, err := c.flag("partitions", false)
 	if err != nil {
@@ -64,6 +72,15 @@ func listChildren(c *call, t *access.Topic) (answer, error) {
 	}
 	l, err := c.s.o.Listing.Listing(c.ctx(), t.Name, partitions)
 	l.Children = array(l.Children)
+	for _, e := range l.Children {
+		switch {
+		case e.RemoteEntry == nil:
+		case c.r.UserAgent() == senderAgent:
+			e.Link = nil
+		default:
+			e.Link = shownLink(c, e.Link)
+		}
+	}
 	return okWith(c.listed(l), err)
 }
 

@@ -2,7 +2,6 @@ package api
 
 import (
 	"net/http"
-	"sync"
 	"time"
 
 	"narad.example/narad/access"
@@ -13,35 +12,6 @@ const (
 	maxRecords = 100     // of a batch consume
 	maxAnswer  = 8 << 20 // of a batch consume; its first record always goes
 )
-
-// inFlight counts the requests of a kind that each user has running on this node.
-type inFlight struct {
-	limit int
-
-	mu    sync.Mutex // guards users
-	users map[string]int
-}
-
-func (f *inFlight) enter(user string) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.users[user] >= f.limit {
-		return false
-	}
-	if f.users == nil {
-		f.users = map[string]int{}
-	}
-	f.users[user]++
-	return true
-}
-
-func (f *inFlight) leave(user string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.users[user]--; f.users[user] == 0 {
-		delete(f.users, user)
-	}
-}
 
 // consumed finds the topic of a consume or an ack, which a remote child's stub is not.
 func consumed(c *call) (access.Topic, error) {
@@ -80,10 +50,11 @@ func consume(c *call) (answer, error) {
 			return answer{}, err
 		}
 	}
-	if !c.s.consumes.enter(c.id.Name) {
-		return answer{}, wire.Refuse(wire.Throttled, "too many consumes at once for this user").After(time.Second)
+	slots := permit{of: &c.s.consumes, user: c.id.Name}
+	defer slots.release()
+	if err = slots.hold(limit); err != nil {
+		return answer{}, err
 	}
-	defer c.s.consumes.leave(c.id.Name)
 	if replay {
 		return replayOne(c, &t, *partition, offset)
 	}

@@ -248,7 +248,33 @@ func TestConsumesAtOnce(t *testing.T) {
 	require.Equal(t, 204, w.do(get).Code)
 }
 
-// A single produce and a batch count alike; without the setting nothing is counted.
+// covers: limits-answer-clearly
+func TestABatchCountsAsItsRecords(t *testing.T) {
+	for ok, of := range map[int]func(n int) req{
+		204: func(n int) req { return req{method: "GET", path: fmt.Sprint("/v1/topics/orders/consume?max=", n)} },
+		202: func(n int) req {
+			return req{method: "POST", path: batchPath, body: `{"messages":[` + strings.Repeat(`,{"payload":1}`, n)[1:] + `]}`}
+		},
+	} {
+		for _, c := range []struct{ running, next, want int }{{6, 4, ok}, {6, 5, 429}, {50, 1, 429}, {1, 50, 429}} {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t, func(o *Options) { o.Limits.ConsumesPerIdentity, o.Limits.ProducesPerIdentity = 10, 10 })
+				w.block, w.begun = make(chan struct{}), make(chan struct{}, 3)
+				var got [2]int
+				for i, n := range []int{c.running, c.next} {
+					go func() { got[i] = w.do(of(n)).Code }()
+					synctest.Wait()
+				}
+				close(w.block)
+				synctest.Wait()
+				require.Equal(t, [2]int{ok, c.want}, got, c)
+				require.Equal(t, ok, w.do(of(50)).Code, "everything was given back")
+			})
+		}
+	}
+}
+
+// A single produce and a batch of one count alike; without the setting nothing is counted.
 //
 // covers: limits-answer-clearly
 func TestProducesAtOnce(t *testing.T) {

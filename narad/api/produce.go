@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
 	"narad.example/narad/access"
 	"narad.example/narad/wire"
@@ -32,28 +31,16 @@ func produceTarget(c *call) (t access.Topic, ifTopicID string, err error) {
 	return t, ifTopicID, nil
 }
 
-// produceSlot counts a produce against its user's limit before anything of the body is read; leave is nil beside the refusal.
-func produceSlot(c *call) (leave func(), err error) {
-	f := &c.s.produces
-	switch {
-	case f.limit == 0:
-		return func() {}, nil
-	case !f.enter(c.id.Name):
-		return nil, wire.Refuse(wire.Throttled, "too many produces at once for this user").After(time.Second)
-	}
-	return func() { f.leave(c.id.Name) }, nil
-}
-
 func produce(c *call) (answer, error) {
 	t, ifTopicID, err := produceTarget(c)
 	if err != nil {
 		return answer{}, err
 	}
-	leave, err := produceSlot(c)
-	if err != nil {
+	slots := permit{of: &c.s.produces, user: c.id.Name}
+	defer slots.release()
+	if err = slots.hold(1); err != nil {
 		return answer{}, err
 	}
-	defer leave()
 	key, _, err := c.param("key")
 	if err != nil {
 		return answer{}, err
@@ -110,11 +97,11 @@ func produceBatch(c *call) (answer, error) {
 			return answer{}, wire.Refuse(wire.Invalid, "%s belongs into each message of a batch, not into the query", name)
 		}
 	}
-	leave, err := produceSlot(c)
-	if err != nil {
+	slots := permit{of: &c.s.produces, user: c.id.Name}
+	defer slots.release()
+	if err = slots.hold(1); err != nil { // until its messages are counted
 		return answer{}, err
 	}
-	defer leave()
 	body, err := readBatch(c)
 	unused := true // by anybody but this request
 	defer func() { body.done(unused) }()
@@ -131,6 +118,9 @@ func produceBatch(c *call) (answer, error) {
 		records.Put(recs)
 	}()
 	if err = wire.ParseBatch(body.bytes, c.s.o.Limits.Messages, func(r wire.NewRecord) { *recs = append(*recs, r) }); err != nil {
+		return answer{}, err
+	}
+	if err = slots.hold(len(*recs)); err != nil {
 		return answer{}, err
 	}
 	unused = false // after an error a group commit may still read the records

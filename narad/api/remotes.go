@@ -44,6 +44,7 @@ func listRemotes(c *call) (answer, error) {
 	}
 	l, err := c.s.o.Remotes.Remotes(c.ctx(), nodes)
 	l.Remotes = array(l.Remotes)
+	l.Lingering, l.NotAnswering = array(l.Lingering), array(l.NotAnswering)
 	if !nodes {
 		l.Lingering, l.NotAnswering = nil, nil
 		for i := range l.Remotes {
@@ -92,7 +93,7 @@ func testRemote(c *call, req wire.TestRemote) (answer, error) {
 
 // reencryptRemotes takes no body or an empty object.
 func reencryptRemotes(c *call) (answer, error) {
-	body, err := c.read(maxBody, wire.TooLarge)
+	body, err := c.read(maxRemotesBody, wire.TooLarge)
 	if err == nil && len(body) > 0 {
 		err = decodeJSON(body, &struct{}{})
 	}

@@ -94,7 +94,7 @@ func routes() []route {
 
 		{pattern: "GET /v1/topics/{topic}/schema", handle: onTopic(reads, listSchemas)},
 
-		{pattern: "POST /v1/topics/{topic}/children", handle: withBody(maxBody, wire.Invalid, attach), event: "topic.attach", target: topic},
+		{pattern: "POST /v1/topics/{topic}/children", handle: attach, event: "topic.attach", target: topic},
 		{pattern: "GET /v1/topics/{topic}/children", handle: onTopic(reads, listChildren)},
 		{pattern: "DELETE /v1/topics/{topic}/children/{child}", handle: detach, event: "topic.detach", target: child},
 		{pattern: "POST /v1/topics/{topic}/children/{child}/pause", handle: pauseChild, event: "remote_child.pause", target: child},
@@ -111,12 +111,12 @@ func routes() []route {
 			return answer{status: http.StatusMethodNotAllowed}, nil
 		}},
 
-		{pattern: "POST /v1/users", handle: withBody(maxBody, wire.Invalid, createUser), event: "user.create"},
+		{pattern: "POST /v1/users", handle: createUser, event: "user.create"},
 		{pattern: "GET /v1/users", handle: listUsers},
 		{pattern: "GET /v1/users/{user}", handle: getUser},
 		{pattern: "DELETE /v1/users/{user}", handle: deleteUser, event: "user.delete", target: user},
-		{pattern: "PUT /v1/users/{user}/grants", handle: withBody(maxBody, wire.Invalid, replaceGrants), event: "user.grants", target: user},
-		{pattern: "PUT /v1/users/{user}/password", handle: withBody(maxBody, wire.Invalid, changePassword), event: "user.password", target: user},
+		{pattern: "PUT /v1/users/{user}/grants", handle: replaceGrants, event: "user.grants", target: user},
+		{pattern: "PUT /v1/users/{user}/password", handle: changePassword, event: "user.password", target: user},
 
 		{pattern: "GET /v1/cluster/members", handle: admins(listMembers)},
 		{pattern: "POST /v1/cluster/members/{member}/decommission", handle: admins(decommission), event: "cluster.decommission", target: member},

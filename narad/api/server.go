@@ -88,7 +88,8 @@ func New(o Options) *Server {
 		o.BudgetRefused = func() {}
 	}
 	s := &Server{o: o, mux: http.NewServeMux(), budget: budget{limit: l.BatchBytesInFlight}}
-	s.consumes.limit, s.produces.limit = l.ConsumesPerIdentity, l.ProducesPerIdentity
+	s.consumes = inFlight{what: "consumes", limit: l.ConsumesPerIdentity, users: map[string]int{}}
+	s.produces = inFlight{what: "produces", limit: l.ProducesPerIdentity, users: map[string]int{}}
 	s.unzstds.New = newUnzstd
 	for _, rt := range routes() {
 		if o.Older && rt.ofRemotes() {
@@ -126,7 +127,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}()
 	defer s.recovered(c)
 	escaped := r.URL.EscapedPath()
-	if escaped == "/v1/remotes" || strings.HasPrefix(escaped, "/v1/remotes/") ||
+	if escaped == "/v1/remotes" || strings.HasPrefix(escaped, "/v1/remotes/") || escaped == "/v1/cluster/reencrypt-remotes" ||
 		strings.HasPrefix(escaped, "/v1/topics/") && strings.Contains(escaped, "/children") {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("X-Content-Type-Options", "nosniff")

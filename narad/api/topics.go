@@ -28,15 +28,20 @@ func createTopic(c *call, req wire.CreateTopic) (answer, error) {
 	return answer{status: http.StatusCreated, body: shown(c, t)}, err
 }
 
-// shown hides from all but admins who made a link and who paused it.
+// shown is a topic as the caller may see it.
 func shown(c *call, t wire.Topic) wire.Topic {
-	if t.Remote == nil || c.id.Admin {
-		return t
-	}
-	link := *t.Remote
-	link.CreatedBy, link.PausedBy = "", ""
-	t.Remote = &link
+	t.Remote = shownLink(c, t.Remote)
 	return t
+}
+
+// shownLink hides from all but admins who made a link and who paused it.
+func shownLink(c *call, l *wire.Link) *wire.Link {
+	if l == nil || c.id.Admin {
+		return l
+	}
+	link := *l
+	link.CreatedBy, link.PausedBy = "", ""
+	return &link
 }
 
 func listTopics(c *call) (answer, error) {
@@ -93,6 +98,9 @@ func detail(c *call) func(d wire.TopicDetail, err error) (answer, error) {
 }
 
 func alterTopic(c *call, t *access.Topic) (answer, error) {
+	if t.Remote != "" {
+		return answer{}, wire.Refuse(wire.Conflict, "a remote child has no settings of its own; change the topic on its remote")
+	}
 	var req wire.AlterTopic
 	if err := c.decode(maxBody, wire.TooLarge, &req); err != nil {
 		return answer{}, err

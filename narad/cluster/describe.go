@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -31,7 +30,7 @@ func View(t meta.Topic, children []meta.Topic) wire.Topic {
 		Name: t.Name, ID: t.ID, Partitions: t.Partitions, RetentionMS: t.RetentionMS,
 		VisibilityTimeoutMS: t.VisibilityTimeoutMS, MaxInFlightPerPartition: t.MaxInFlight,
 		MaxAckedAheadPerPartition: t.MaxAckedAhead, CreatedAt: t.CreatedAt, Owner: t.Owner, Role: wire.Standalone,
-		Parent: t.Parent, AttachEpoch: t.AttachEpoch, FanoutDelayMS: t.FanoutDelayMS, AttachOffsets: t.AttachOffsets,
+		Parent: t.Parent, AttachEpoch: t.AttachEpoch, FanoutDelayMS: t.FanoutDelayMS, AttachOffsets: t.AttachOffsets, Remote: t.Remote.View(),
 	}
 	for _, c := range children {
 		v.Children = append(v.Children, c.Name)
@@ -41,18 +40,6 @@ func View(t meta.Topic, children []meta.Topic) wire.Topic {
 		v.Role = wire.Child
 	case len(children) > 0:
 		v.Role = wire.Parent
-	}
-	if l := t.Remote; l != nil {
-		v.Remote = &wire.Link{
-			Name: l.Remote, Topic: l.Topic, TargetID: l.TargetID, From: l.From, Lanes: l.Lanes, Paused: l.Paused,
-			PauseReason: l.PauseReason, PausedBy: l.PausedBy, PausedAtMS: l.PausedAtMS, CreatedBy: l.CreatedBy,
-		}
-		for p, offsets := range l.Skip {
-			if v.Remote.Skip == nil {
-				v.Remote.Skip = make(map[string][]int64, len(l.Skip))
-			}
-			v.Remote.Skip[strconv.Itoa(p)] = offsets
-		}
 	}
 	return v
 }

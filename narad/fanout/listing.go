@@ -1,6 +1,7 @@
 package fanout
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -71,7 +72,7 @@ func Entry(parent, child meta.Topic, reports []CursorStats, now time.Time, parti
 
 func (f *fold) remote(now time.Time) *wire.RemoteEntry {
 	e := &wire.RemoteEntry{
-		Remote: f.child.Remote.Remote, Paused: f.child.Remote.Paused, State: wire.Running,
+		Remote: f.child.Remote.Remote, Link: f.child.Remote.View(), Paused: f.child.Remote.Paused, State: wire.Running,
 		SourceDrained: f.complete && f.lag == 0,
 	}
 	headroom := (time.Duration(f.parent.RetentionMS) * time.Millisecond).Seconds()
@@ -83,7 +84,7 @@ func (f *fold) remote(now time.Time) *wire.RemoteEntry {
 		if s == nil {
 			continue
 		}
-		e.LagSeconds = max(e.LagSeconds, s.LagSeconds(now))
+		e.LagSeconds = max(e.LagSeconds, math.Ceil(s.LagSeconds(now))) // 0 says that nothing waits
 		headroom = min(headroom, s.Headroom(now, f.parent.RetentionMS))
 		e.SourceDrained = e.SourceDrained && s.Frontier >= s.HighWatermark
 		e.Unverified = e.Unverified || s.Unverified && state == wire.Running
@@ -94,7 +95,7 @@ func (f *fold) remote(now time.Time) *wire.RemoteEntry {
 		checks = append(checks, s.LastCheck)
 	}
 	if f.parent.RetentionMS > 0 {
-		e.RetentionHeadroomSeconds = &headroom
+		e.RetentionHeadroomSeconds = new(math.Floor(headroom))
 	}
 	e.LastSuccessAt = timeText(success)
 	if len(checks) > 0 {

@@ -63,6 +63,27 @@ type Children struct {
 	Children []ChildEntry `json:"children"`
 }
 
+// MarshalJSON writes the whole link as `remote` of each child that has one. It is no method of ChildEntry, where it would hide the other
+// fields of every struct that embeds an entry.
+func (c Children) MarshalJSON() ([]byte, error) {
+	type plain Children // without this method
+	type linked struct {
+		ChildEntry
+		Remote *Link `json:"remote"`
+	}
+	entries := make([]any, len(c.Children))
+	for i, e := range c.Children {
+		entries[i] = e
+		if e.RemoteEntry != nil && e.Link != nil {
+			entries[i] = linked{e, e.Link}
+		}
+	}
+	return json.Marshal(struct {
+		plain
+		Children []any `json:"children"`
+	}{plain(c), entries})
+}
+
 // ChildEntry is one child; the members from Remote on stand in a remote child's entry only.
 type ChildEntry struct {
 	Name        string `json:"name"`
@@ -85,7 +106,7 @@ func (e *ChildEntry) UnmarshalJSON(b []byte) error {
 	if e.RemoteEntry == nil {
 		e.RemoteEntry = &RemoteEntry{}
 	}
-	e.Remote = v.Remote.Name
+	e.Remote, e.Link = v.Remote.Name, v.Remote.link
 	return nil
 }
 
@@ -94,23 +115,28 @@ func (e *ChildEntry) UnmarshalJSON(b []byte) error {
 type LinkRef struct {
 	Name string // of the remote; empty when the object does not tell
 	Set  bool
+
+	link *Link // nil unless it is an object that this release can read
 }
 
 // UnmarshalJSON never fails: whoever only asks whether there is a link must be told by a release that writes it in yet another way.
 func (r *LinkRef) UnmarshalJSON(b []byte) error {
 	*r = LinkRef{Set: !bytes.Equal(b, []byte("null")) && !bytes.Equal(b, []byte(`""`))}
-	var link struct {
-		Name string `json:"name"`
+	if json.Unmarshal(b, &r.Name) == nil {
+		return nil
 	}
-	if json.Unmarshal(b, &r.Name) != nil && json.Unmarshal(b, &link) == nil {
-		r.Name = link.Name
+	var link Link
+	if json.Unmarshal(b, &link) == nil {
+		r.link = &link
 	}
+	r.Name = link.Name // also when another member is of an unknown form
 	return nil
 }
 
-// RemoteEntry is what the listing says of a link. Times are RFC 3339.
+// RemoteEntry is what the listing says of a link. Times are RFC 3339, seconds are whole.
 type RemoteEntry struct {
-	Remote                   string           `json:"remote"`
+	Remote                   string           `json:"remote"` // its name
+	Link                     *Link            `json:"-"`      // takes the place of the name in a listing; nil from a release that lists names
 	Paused                   bool             `json:"paused"`
 	State                    LinkState        `json:"state"`
 	LagSeconds               float64          `json:"lag_seconds"`

@@ -18,6 +18,7 @@ func TestAChildIsReadInEachFormOfItsLink(t *testing.T) {
 	} {
 		var l Children
 		require.NoError(t, json.Unmarshal([]byte(`{"parent":"orders","parent_id":"aa","children":[{"name":"x","remote":`+remote+`,`+more+`}]}`), &l), remote)
+		l.Children[0].Link = nil
 		require.Equal(t, ChildEntry{
 			Name: "x", DelayMS: 5, LagMessages: 2, LagComplete: true, RemoteEntry: &RemoteEntry{Remote: name, Paused: true, State: Running},
 		}, l.Children[0], remote)
@@ -33,15 +34,16 @@ func TestAChildIsReadAsItWasWritten(t *testing.T) {
 	headroom := 1.5
 	for _, e := range []ChildEntry{
 		{Name: "x", DelayMS: 3},
+		{Name: "z", RemoteEntry: &RemoteEntry{Remote: "c", Link: &Link{Name: "c", Topic: "orders", Lanes: 2}}},
 		{Name: "y", RemoteEntry: &RemoteEntry{
 			Remote: "c", State: TargetMissing, RetentionHeadroomSeconds: &headroom, BlockedAt: &BlockedAt{Partition: 1, Offset: 2, State: RejectedRecord},
 			Partitions: []ChildPartition{{Partition: 1, Node: "n"}},
 		}},
 	} {
-		b, err := json.Marshal(e)
+		b, err := json.Marshal(Children{Children: []ChildEntry{e}})
 		require.NoError(t, err)
-		var back ChildEntry
+		var back Children
 		require.NoError(t, json.Unmarshal(b, &back))
-		require.Equal(t, e, back)
+		require.Equal(t, []ChildEntry{e}, back.Children)
 	}
 }

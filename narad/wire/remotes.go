@@ -82,17 +82,17 @@ const (
 	CredentialUnknown      = "unknown"
 )
 
-// RemoteNode is one node's view of a remote.
+// RemoteNode is one node's view of a remote. What the node does not know is absent.
 type RemoteNode struct {
 	Node               string   `json:"node"`
 	State              string   `json:"state"`
-	CredentialVersion  uint64   `json:"credential_version"`
-	KeyVersion         string   `json:"key_version"`
-	Fingerprint        string   `json:"fingerprint"`
-	LastOKAt           *string  `json:"last_ok_at"`
+	CredentialVersion  uint64   `json:"credential_version,omitempty"`
+	KeyVersion         string   `json:"key_version,omitempty"`
+	Fingerprint        string   `json:"fingerprint,omitempty"`
+	LastOKAt           *string  `json:"last_ok_at,omitempty"`
 	LastError          string   `json:"last_error"` // a class, "none" when clean
-	ServerCertNotAfter *string  `json:"server_cert_not_after"`
-	RTTMS              *float64 `json:"rtt_ms"`
+	ServerCertNotAfter *string  `json:"server_cert_not_after,omitempty"`
+	RTTMS              *float64 `json:"rtt_ms,omitempty"` // whole
 }
 
 // RemoteKey describes the key that new passwords are sealed under.
@@ -102,13 +102,13 @@ type RemoteKey struct {
 	AgeSeconds    float64 `json:"age_seconds"`
 }
 
-// Remotes is the answer to GET /v1/remotes.
+// Remotes is the answer to GET /v1/remotes. Lingering and NotAnswering are nil when the nodes were not asked.
 type Remotes struct {
 	Allowlist    string      `json:"allowlist"` // set or none
 	Key          RemoteKey   `json:"key"`
 	Remotes      []Remote    `json:"remotes"`
-	Lingering    []Lingering `json:"lingering,omitempty"`
-	NotAnswering []string    `json:"not_answering,omitempty"`
+	Lingering    []Lingering `json:"lingering,omitzero"`
+	NotAnswering []string    `json:"not_answering,omitzero"`
 }
 
 // Lingering is a deleted remote that nodes still hold.

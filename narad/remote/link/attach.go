@@ -40,7 +40,10 @@ func (s *Service) Attach(ctx context.Context, c Caller, parent string, req wire.
 	}
 	out := wire.Attached{Warnings: append([]string{}, done.Warnings...)}
 	if req.DryRun {
-		out.AttachOffsets, out.Checks, out.Capabilities = done.Offsets, done.Checks, done.Capabilities
+		out.AttachOffsets, out.Capabilities = done.Offsets, done.Capabilities
+		for _, r := range done.Checks {
+			out.Checks = append(out.Checks, rounded(r))
+		}
 		return out, nil
 	}
 	stub, ok := s.o.State.Topic(req.Child)

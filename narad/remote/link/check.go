@@ -3,6 +3,7 @@ package link
 import (
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"narad.example/narad/meta"
@@ -210,12 +211,26 @@ func (s *site) report(f found) wire.Check {
 		r.TargetID, r.TargetServesIDs, r.Warnings = f.targetID, f.targetID != "", f.warnings
 		if !f.peer.CertNotAfter.IsZero() {
 			r.ServerCertNotAfter = f.peer.CertNotAfter.UTC().Format(time.RFC3339)
-			rtt := milliseconds(f.peer.Connect)
+			rtt := math.Ceil(milliseconds(f.peer.Connect))
 			lane := laneCapacity / (rtt + laneCost)
 			r.RTTMS, r.LaneCapacityPerS = &rtt, &lane
 		}
 	}
+	return rounded(r)
+}
+
+// rounded is a report with whole numbers, which clients decode as integers. Members of an older release report fractions.
+func rounded(r wire.Check) wire.Check {
+	r.RTTMS, r.LaneCapacityPerS = whole(r.RTTMS), whole(r.LaneCapacityPerS)
 	return r
+}
+
+// whole rounds up, so that what was measured never reads as 0.
+func whole(v *float64) *float64 {
+	if v == nil {
+		return nil
+	}
+	return new(math.Ceil(*v))
 }
 
 // A lane sends one request at a time: so many records a second, for a round trip in ms.

@@ -125,7 +125,7 @@ func (c *checked) fold(replies map[string]CheckReply, silent []string, every tim
 		if reply.Spaced {
 			return wire.Refuse(wire.Throttled, "a member checked the remote a moment ago; try again").After(every)
 		}
-		r := reply.Report
+		r := rounded(reply.Report)
 		r.Node = member
 		if r.Result == "" { // its release answers no check
 			r.Result, r.Class = wire.CheckFail, classOldRelease

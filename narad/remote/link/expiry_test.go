@@ -42,7 +42,7 @@ func TestACertificateThatExpiresSoon(t *testing.T) {
 		require.Equal(t, want, c.Warnings, d)
 		require.Equal(t, at, c.ServerCertNotAfter)
 		require.Positive(t, *c.RTTMS)
-		require.InDelta(t, 100_000/(*c.RTTMS+5), *c.LaneCapacityPerS, 1e-6)
+		require.InDelta(t, 100_000/(*c.RTTMS+5), *c.LaneCapacityPerS, 1)
 	}
 	left = day
 	dry := attach("orders-dr")

@@ -280,9 +280,8 @@ func TestUnshippedRecordsHoldADelete(t *testing.T) {
 			p := r.refusal(r.DeleteTopic(t.Context(), root, "c", false), wire.Conflict)
 			if silent := append(tc.want.NotAnswering, tc.want.BacklogOverScanLimit...); len(silent) > 0 {
 				require.Contains(t, p.Text, "members "+silent[0]+" cannot say")
-			} else {
-				require.Contains(t, p.Text, "not shipped yet")
 			}
+			require.Contains(t, p.Text, `remote child "c" has unshipped records`)
 			p.Fields["error"] = ""
 			body, err := json.Marshal(p.Fields)
 			require.NoError(t, err)

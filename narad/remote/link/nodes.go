@@ -68,7 +68,7 @@ func (c crowd) nodes(r meta.Remote) []wire.RemoteNode {
 				row.State = wire.CredentialStale
 			}
 		}
-		row.Node = member
+		row.Node, row.RTTMS = member, whole(row.RTTMS)
 		out = append(out, row)
 	}
 	for _, member := range c.silent {

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -74,7 +75,10 @@ func (s *seat) mayAbandon(ctx context.Context, w *write, parent meta.Topic, link
 	if clean {
 		return nil
 	}
-	p := wire.Refuse(wire.Conflict, "%s", whyUnclean(u)).
+	behind := slices.MaxFunc(links, func(a, b meta.Topic) int {
+		return cmp.Compare(report.lags[a.AttachEpoch].Messages, report.lags[b.AttachEpoch].Messages)
+	})
+	p := wire.Refuse(wire.Conflict, "remote child %q has unshipped records%s", behind.Name, whyUnclean(u)).
 		With("lag_messages", u.LagMessages).With("lag_complete", u.LagComplete).With("dispatch_backlog", u.DispatchBacklog)
 	if len(u.NotAnswering) > 0 {
 		p = p.With("not_answering", u.NotAnswering)
@@ -85,14 +89,15 @@ func (s *seat) mayAbandon(ctx context.Context, w *write, parent meta.Topic, link
 	return p
 }
 
-// whyUnclean says what holds a delete back and what to do: records are waited for, members that say nothing are not.
+// whyUnclean ends the refusal, whose first words clients match, with what to do: records are waited for, members that say nothing are not.
 func whyUnclean(u wire.Unshipped) string {
 	if u.LagMessages > 0 || len(u.DispatchBacklog) > 0 {
-		return "records of the parent are not shipped yet; wait, or use force to abandon them"
+		return "; wait, or use force to abandon them"
 	}
 	silent := slices.Concat(u.NotAnswering, u.BacklogOverScanLimit)
 	if len(silent) == 0 {
-		return "the link changed while it was checked; try again"
+		return ", or may have: the link changed while it was checked; try again"
 	}
-	return "members " + strings.Join(silent, ", ") + " cannot say whether everything is shipped; try again once they do, or use force to abandon what they may hold"
+	return ", or may have: members " + strings.Join(silent, ", ") +
+		" cannot say whether everything is shipped; try again once they do, or use force to abandon what they may hold"
 }

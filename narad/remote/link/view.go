@@ -108,7 +108,7 @@ func (s *Service) key() wire.RemoteKey {
 	}
 	if first != 0 {
 		k.FirstSealedAt = instant(first)
-		k.AgeSeconds = max(0, s.o.Now().Sub(time.UnixMilli(first)).Seconds())
+		k.AgeSeconds = max(0, s.o.Now().Sub(time.UnixMilli(first)).Truncate(time.Second).Seconds())
 	}
 	return k
 }
