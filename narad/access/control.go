@@ -10,6 +10,7 @@ import (
 	"hash"
 	"runtime"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/crypto/bcrypt"
 
@@ -59,6 +60,7 @@ type Control struct {
 	cost     int
 	macs     sync.Pool
 	slots    chan struct{} // one per bcrypt computation that may run
+	queued   atomic.Int64  // computations that wait for one
 	throttle throttle
 
 	mu       sync.RWMutex // guards the two maps
@@ -80,6 +82,16 @@ func New(o Options) *Control {
 	c.macs.New = func() any { return &mac{hash: hmac.New(sha256.New, key)} }
 	return c
 }
+
+// takeSlot waits for a slot. Each is held for one bcrypt computation, so the wait is short.
+func (c *Control) takeSlot() {
+	c.queued.Add(1)
+	c.slots <- struct{}{}
+	c.queued.Add(-1)
+}
+
+// Queued is how many passwords wait for their turn to be verified or hashed.
+func (c *Control) Queued() int { return int(c.queued.Load()) }
 
 // Enabled tells whether security is on.
 func (c *Control) Enabled() bool { return !c.disabled }
@@ -153,7 +165,7 @@ func (c *Control) verify(ctx context.Context, key credential, u *meta.User, pass
 			return false, ctx.Err()
 		}
 	}
-	c.slots <- struct{}{} // held for one bcrypt each, so the wait is short
+	c.takeSlot()
 	a.ok = len(password) <= maxPassword && bcrypt.CompareHashAndPassword(u.Hash, []byte(password)) == nil
 	<-c.slots
 	if a.ok {
@@ -185,7 +197,7 @@ func (c *Control) same(u *meta.User, password string) bool {
 	if len(password) > maxPassword {
 		return false
 	}
-	c.slots <- struct{}{}
+	c.takeSlot()
 	defer func() { <-c.slots }()
 	return bcrypt.CompareHashAndPassword(u.Hash, []byte(password)) == nil
 }
@@ -195,7 +207,7 @@ func (c *Control) Hash(password string) ([]byte, error) {
 	if len(password) < 1 || len(password) > maxPassword {
 		return nil, wire.Refuse(wire.Invalid, "password must be 1 to 72 bytes")
 	}
-	c.slots <- struct{}{}
+	c.takeSlot()
 	defer func() { <-c.slots }()
 	return bcrypt.GenerateFromPassword([]byte(password), c.cost)
 }

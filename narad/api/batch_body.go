@@ -102,7 +102,7 @@ func (c *cutReader) Read(p []byte) (int, error) {
 func readBatch(c *call) (*batchBody, error) {
 	b := &batchBody{share: share{b: &c.s.budget}}
 	tooLarge := wire.Refuse(wire.TooLarge, "the body is over %d bytes", int64(maxBatchBody))
-	raw := &cutReader{r: http.MaxBytesReader(c.ResponseWriter, c.r.Body, maxBatchBody)}
+	raw := &cutReader{r: http.MaxBytesReader(c.ResponseWriter, &c.received, maxBatchBody)}
 	src, coding, free, err := decoder(c, raw)
 	if err != nil {
 		return b, err

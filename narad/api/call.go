@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -23,6 +24,8 @@ type call struct {
 	route     string
 	status    int // of the answer, 0 before it
 	query     url.Values
+	received  countedBody // handlers read the body through it
+	written   int64       // bytes of the answer's body
 
 	event       string // of the audit line, empty for none
 	target      string
@@ -39,7 +42,21 @@ func (c *call) WriteHeader(status int) {
 // Write writes a body.
 func (c *call) Write(b []byte) (int, error) {
 	c.status = cmp.Or(c.status, http.StatusOK)
-	return c.ResponseWriter.Write(b)
+	n, err := c.ResponseWriter.Write(b)
+	c.written += int64(n)
+	return n, err
+}
+
+// countedBody counts what is read of a request's body.
+type countedBody struct {
+	io.ReadCloser
+	bytes int64
+}
+
+func (b *countedBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	b.bytes += int64(n)
+	return n, err
 }
 
 // Unwrap lets http.ResponseController find the real writer.

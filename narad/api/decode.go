@@ -27,7 +27,7 @@ func (c *call) read(limit int64, over wire.Kind) ([]byte, error) {
 	if c.r.ContentLength > 0 {
 		dst = make([]byte, 0, c.r.ContentLength+1) // one more, to see the end without growing
 	}
-	body, err := fill(dst, http.MaxBytesReader(c.ResponseWriter, c.r.Body, limit), limit, nil)
+	body, err := fill(dst, http.MaxBytesReader(c.ResponseWriter, &c.received, limit), limit, nil)
 	if err != nil {
 		return nil, bodyError(err, tooLarge)
 	}

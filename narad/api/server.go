@@ -56,6 +56,8 @@ type Options struct {
 	MetricsAccess MetricsAccess
 	// Observe is called once per request with the pattern's path (`unmatched` for none) and 499 for a client that left.
 	Observe func(route, method string, status int, d time.Duration)
+	// Traffic, which may be nil, is called once per request with the bytes of the body that were read, as sent, and those of the answer's.
+	Traffic func(route string, in, out int64)
 	// BudgetRefused is called for each batch refused because BatchBytesInFlight was used up.
 	BudgetRefused func()
 }
@@ -120,10 +122,13 @@ func (s *Server) Plain() http.Handler {
 // ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
-	c := &call{ResponseWriter: w, s: s, r: r, requestID: requestID(r), route: "unmatched"}
+	c := &call{ResponseWriter: w, s: s, r: r, requestID: requestID(r), route: "unmatched", received: countedBody{ReadCloser: r.Body}}
 	w.Header().Set(wire.HeaderRequestID, c.requestID)
 	defer func() {
 		s.o.Observe(c.route, method(r.Method), c.status, time.Since(start))
+		if s.o.Traffic != nil {
+			s.o.Traffic(c.route, c.received.bytes, c.written)
+		}
 	}()
 	defer s.recovered(c)
 	escaped := r.URL.EscapedPath()

@@ -41,6 +41,9 @@ type Heartbeats struct {
 	heard map[string]time.Time
 	dead  []string  // as the leader said last
 	told  time.Time // when it did
+
+	missed int       // heartbeats in a row that no leader took
+	taken  time.Time // when one did last
 }
 
 // NewHeartbeats makes the heartbeats of a node.
@@ -65,17 +68,33 @@ func (h *Heartbeats) Run(ctx context.Context) error {
 		return err
 	}
 	for ctx.Err() == nil {
-		h.beat(ctx, body)
+		h.count(h.beat(ctx, body))
 		pause(ctx, HeartbeatInterval)
 	}
 	return nil
 }
 
-func (h *Heartbeats) beat(ctx context.Context, body []byte) {
+func (h *Heartbeats) count(taken bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.missed++
+	if taken {
+		h.missed, h.taken = 0, time.Now()
+	}
+}
+
+// Sent tells how many of this node's heartbeats in a row no leader took, and when one last did: the zero time for never. A leader takes its own.
+func (h *Heartbeats) Sent() (missed int, taken time.Time) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.missed, h.taken
+}
+
+func (h *Heartbeats) beat(ctx context.Context, body []byte) (taken bool) {
 	h.turn()
 	id, addr, ok := h.leader.Leader()
 	if !ok || id == h.node || addr == "" || h.client == nil {
-		return
+		return id == h.node
 	}
 	ctx, cancel := context.WithTimeout(ctx, HeartbeatInterval)
 	defer cancel()
@@ -83,11 +102,12 @@ func (h *Heartbeats) beat(ctx context.Context, body []byte) {
 	answer, err := h.client.Call(ctx, addr, OpHeartbeat, body)
 	var p pulse
 	if err != nil || json.Unmarshal(answer, &p) != nil || !p.Leads {
-		return
+		return false
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.dead, h.told = p.Dead, time.Now()
+	return true
 }
 
 // turn notices that leadership came or went and returns whether this node leads.

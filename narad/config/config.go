@@ -68,6 +68,8 @@ type Storage struct {
 	// Codec is how payloads are stored in partitions from now on: none or zstd. What is there stays as it is, and is read either way.
 	Codec            string `json:"codec"`
 	CompressionLevel int    `json:"compression_level"` // of zstd, 1 (fast) to 22 (small)
+	// ColdRetentionWalkMS is how often retention looks at the partitions whose files are closed; 0 is never.
+	ColdRetentionWalkMS int64 `json:"cold_retention_walk_ms"`
 	// IdleLogEvictionMS is after how long without a read or commit a partition's files are closed; 0 keeps them open.
 	IdleLogEvictionMS  int64 `json:"idle_log_eviction_ms"`
 	IngressWALPrealloc bool  `json:"ingress_wal_prealloc"` // reserve the room of an ingress WAL segment when it is begun
@@ -152,7 +154,7 @@ func Default() Config {
 			RaftSnapshotInterval: Duration(2 * time.Minute), RaftTrailingLogs: 10240,
 		},
 		Storage: Storage{DataDir: "data", SegmentBytes: 64 << 20, Codec: CodecNone, CompressionLevel: 3,
-			IdleLogEvictionMS: (30 * time.Minute).Milliseconds(), ConsumerOffsetCommitIntervalMS: 900},
+			IdleLogEvictionMS: (30 * time.Minute).Milliseconds(), ColdRetentionWalkMS: (5 * time.Minute).Milliseconds(), ConsumerOffsetCommitIntervalMS: 900},
 		Topic: Topic{
 			DefaultPartitions: 3, MaxPartitions: 108, DefaultRetentionAgeMS: (7 * 24 * time.Hour).Milliseconds(),
 			DefaultVisibilityTimeoutMS: 30_000, DefaultMaxInFlightPerPartition: 1024, DefaultMaxAckedAheadPerPartition: 1024,

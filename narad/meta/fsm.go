@@ -21,6 +21,7 @@ type fsm struct {
 	newest EntryType // nothing above it is applied
 	log    *slog.Logger
 	keep   func(cluster string) // told the cluster's ID when it may be new; may be nil
+	tally  tally
 
 	mu     sync.Mutex // guards failed
 	failed error
@@ -72,6 +73,9 @@ func (f *fsm) Apply(l *raft.Log) any {
 	if err != nil && !errors.As(err, &refusal) {
 		return f.fail(l.Index, err)
 	}
+	if err != nil {
+		f.tally.refused.Add(1)
+	}
 	if e.Type() == TypeNameCluster && f.keep != nil {
 		f.keep(f.state.ClusterID())
 	}
@@ -83,7 +87,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err := f.err(); err != nil {
 		return nil, err
 	}
-	return f.state.snapshot(), nil
+	return measuredSnapshot{f.state.snapshot(), &f.tally}, nil
 }
 
 // Restore replaces the state: at a start by this node's own snapshot, later by one that the leader sent.

@@ -125,7 +125,7 @@ func start(o Options, bolt *raftboltdb.BoltStore) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.raft, err = newRaft(conf, s.fsm, recent, s.disk, snaps, s.transport(o)); err != nil {
+	if s.raft, err = newRaft(conf, s.fsm, recent, s.disk, countedSnapshots{snaps, &s.fsm.tally}, s.transport(o)); err != nil {
 		return nil, err
 	}
 	s.disk.node.Store(s.raft)

@@ -1,6 +1,7 @@
 package partition
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,13 +57,31 @@ type Options struct {
 	Codec        *Codec                                 // how payloads are stored from now on; nil as they are
 	OnSync       func(time.Duration)                    // hears how long each fsync took; may be nil
 	OnTorn       func(path string, offset, bytes int64) // hears that Open cut a torn tail; may be nil
+	Observer     Observer                               // may be nil
 }
+
+// Observer hears what a partition does with its files. Its methods must be quick.
+type Observer interface {
+	// Flushed is one commit cycle: so many bytes were written, synced and read back.
+	Flushed(bytes int, took time.Duration)
+	// Expired is what one Retain deleted.
+	Expired(records, bytes int64)
+	// Rested says that Rest closed the files.
+	Rested()
+}
+
+type silent struct{}
+
+func (silent) Flushed(int, time.Duration) {}
+func (silent) Expired(int64, int64)       {}
+func (silent) Rested()                    {}
 
 // Partition is an open partition. Its methods may be called from any goroutine.
 type Partition struct {
 	dir     string
 	now     func() time.Time
 	codec   *Codec
+	observe Observer
 	log     *seglog.Log
 	commits *cycle.Cycle[*commit]
 	grown   cycle.Signal
@@ -106,7 +125,7 @@ func Open(o Options) (*Partition, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open partition: %w", err)
 	}
-	p := &Partition{dir: o.Dir, now: o.Now, codec: o.Codec, log: log, watchers: map[int]func(){}}
+	p := &Partition{dir: o.Dir, now: o.Now, codec: o.Codec, observe: cmp.Or[Observer](o.Observer, silent{}), log: log, watchers: map[int]func(){}}
 	p.high.Store(log.Next())
 	if next := log.Next(); next > log.First() {
 		if p.lastMS, err = p.commitTime(next - 1); err != nil {
@@ -166,6 +185,7 @@ func (p *Partition) cycle(commits []*commit) {
 		p.answer(commits, err)
 		return
 	}
+	began := time.Now()
 	// The callers' contexts ended with the cycle's beginning: what is begun is finished.
 	if _, err = p.log.Append(context.Background(), b); err == nil {
 		if err = p.readBack(first, first+int64(b.Len())); err != nil {
@@ -173,6 +193,7 @@ func (p *Partition) cycle(commits []*commit) {
 		}
 	}
 	if err == nil {
+		p.observe.Flushed(b.Bytes(), time.Since(began))
 		p.high.Store(first + int64(b.Len()))
 		p.announce()
 	}
@@ -299,8 +320,16 @@ func (p *Partition) Dir() string { return p.dir }
 // Rest closes the files of a partition that nobody has used for so long, and tells whether it rests. Whatever is done with it next opens
 // them again. Errors are those of seglog.Log.Rest.
 func (p *Partition) Rest(ctx context.Context, idle time.Duration) (bool, error) {
-	return p.log.Rest(ctx, idle)
+	rested := p.Resting()
+	rests, err := p.log.Rest(ctx, idle)
+	if rests && !rested {
+		p.observe.Rested()
+	}
+	return rests, err
 }
+
+// Resting tells whether the files are closed.
+func (p *Partition) Resting() bool { return p.log.Resting() }
 
 // Close waits for the commits under way and closes the log.
 func (p *Partition) Close() error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"narad.example/narad/seglog"
@@ -49,12 +50,25 @@ func (p *Partition) Retain(retention time.Duration) (dropped int64, err error) {
 			return 0, fmt.Errorf("retain: %w", err)
 		}
 	}
-	before := p.Oldest()
+	before, bytes := p.Oldest(), bytesUpTo(p.log.Segments(), keep)
 	err = errors.Join(full, p.log.DropBefore(keep))
 	if err != nil {
 		err = fmt.Errorf("retain: %w", err)
 	}
-	return p.Oldest() - before, err
+	if dropped = p.Oldest() - before; dropped > 0 {
+		p.observe.Expired(dropped, bytes)
+	}
+	return dropped, err
+}
+
+// bytesUpTo sums the segments that begin below an offset.
+func bytesUpTo(infos []seglog.SegmentInfo, offset int64) (bytes int64) {
+	for _, info := range infos {
+		if info.First < offset {
+			bytes += info.Bytes
+		}
+	}
+	return bytes
 }
 
 // settled returns what to keep once the segment that began at last.First is sealed.
@@ -101,6 +115,12 @@ func (p *Partition) judge(info seglog.SegmentInfo, now time.Time, retention time
 	return young, nil
 }
 
+// Size is how many segments there are and the bytes of their files. It opens none.
+func (p *Partition) Size() (segments int, bytes int64) {
+	infos := p.log.Segments()
+	return len(infos), bytesUpTo(infos, math.MaxInt64)
+}
+
 // Stats describes a partition.
 type Stats struct {
 	Segments        int
@@ -114,11 +134,8 @@ type Stats struct {
 // Stats describes the partition. It reads the commit time of the oldest record from the file; one that does not read
 // leaves OldestSegmentAt at 0.
 func (p *Partition) Stats() Stats {
-	infos := p.log.Segments()
-	s := Stats{Segments: len(infos), Oldest: infos[0].First, Next: p.log.Next(), HighWatermark: p.HighWatermark()}
-	for _, info := range infos {
-		s.Bytes += info.Bytes
-	}
+	s := Stats{Oldest: p.Oldest(), Next: p.log.Next(), HighWatermark: p.HighWatermark()}
+	s.Segments, s.Bytes = p.Size()
 	if s.HighWatermark > s.Oldest {
 		ms, err := p.CommitTime(s.Oldest)
 		if err == nil {

@@ -16,7 +16,7 @@ import (
 	"narad.example/narad/vfs"
 )
 
-// StoreOptions say where partitions lie; OnSync and OnTorn hear about each of them and may be nil.
+// StoreOptions say where partitions lie; OnSync, OnTorn and Observe hear about each of them and may be nil.
 type StoreOptions struct {
 	FS           vfs.FS // nil is the real disk
 	Dir          string
@@ -25,6 +25,7 @@ type StoreOptions struct {
 	Codec        *Codec           // nil stores payloads as they are
 	OnSync       func(topicID string, partition int, d time.Duration)
 	OnTorn       func(path string, offset, bytes int64)
+	Observe      func(topicID string, partition int) Observer
 }
 
 // Store opens the partitions of a node on demand, each once, under <dir>/<topic ID>/<index>. A topic that was created
@@ -111,6 +112,9 @@ func (s *Store) options(k key, start int64, draft bool) Options {
 	}
 	if s.o.OnSync != nil {
 		o.OnSync = func(d time.Duration) { s.o.OnSync(k.topicID, k.partition, d) }
+	}
+	if s.o.Observe != nil {
+		o.Observer = s.o.Observe(k.topicID, k.partition)
 	}
 	return o
 }

@@ -33,6 +33,8 @@ type ClientOptions struct {
 	Dial    func(ctx context.Context, addr string) (net.Conn, error)
 	Cluster func() string // the ID of this node's cluster, empty while it is not known; nil says nothing, as an older release does
 	Timeout time.Duration // of a call whose context has no deadline; 0 is 10 s
+
+	Observe func(op string, took time.Duration, err error) // hears of each call; may be nil
 }
 
 // Client calls other nodes, over one connection per address. It is safe for use by many goroutines.
@@ -74,6 +76,15 @@ func (c *Client) Call(ctx context.Context, addr, op string, body []byte) ([]byte
 
 // CallInto is Call with memory for the answer, which lies there if it is large enough, and elsewhere if not.
 func (c *Client) CallInto(ctx context.Context, addr, op string, body, room []byte) ([]byte, error) {
+	began := time.Now()
+	answer, err := c.call(ctx, addr, op, body, room)
+	if c.o.Observe != nil {
+		c.o.Observe(op, time.Since(began), err)
+	}
+	return answer, err
+}
+
+func (c *Client) call(ctx context.Context, addr, op string, body, room []byte) ([]byte, error) {
 	p, err := c.connect(addr)
 	if err != nil {
 		return nil, err

@@ -74,7 +74,7 @@ type Topics interface {
 
 // Metrics counts what the queue does. Methods may be called from any goroutine and must be quick.
 type Metrics interface {
-	// Consumed counts records that were leased and the bytes of their payloads.
+	// Consumed counts records that were leased and the bytes of their keys and payloads.
 	Consumed(topic string, partition, records, bytes int)
 	// Extended and Nacked count leases that were renewed and given back.
 	Extended(topic string)
@@ -92,6 +92,8 @@ type Options struct {
 	FS      vfs.FS       // nil is the real disk
 	Logger  *slog.Logger // nil logs nothing
 	Metrics Metrics      // nil counts nothing
+	// OnDamage, which may be nil, hears of each consume that meets a damaged record. None is passed over: its partition waits there.
+	OnDamage func()
 	// CommitInterval is the longest time until an ack is on the disk; 0 is a bit below 1 s.
 	CommitInterval time.Duration
 }

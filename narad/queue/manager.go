@@ -142,6 +142,9 @@ func (t *topicQueue) takeFrom(a *answer, index int) (more bool, err error) {
 	if err == nil {
 		more, err = q.take(a)
 	}
+	if t.m.o.OnDamage != nil && errors.Is(err, partition.ErrDamaged) {
+		t.m.o.OnDamage()
+	}
 	return more, away(err)
 }
 

@@ -51,6 +51,13 @@ func (l *Log) rest(idle time.Duration) error {
 	return errs
 }
 
+// Resting tells whether Rest has closed the files and nothing has opened one since.
+func (l *segments) Resting() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.asleep
+}
+
 // touch notes that the log is in use. mu is held.
 func (l *segments) touch() { l.touched, l.asleep = time.Now(), false }
 
