@@ -182,7 +182,7 @@ func (p *Partition) cycle(commits []*commit) {
 		p.fill(b, commits, first)
 	}
 	if b.Len() == 0 {
-		p.answer(commits, err)
+		answer(commits, err)
 		return
 	}
 	began := time.Now()
@@ -197,7 +197,7 @@ func (p *Partition) cycle(commits []*commit) {
 		p.high.Store(first + int64(b.Len()))
 		p.announce()
 	}
-	p.answer(commits, err)
+	answer(commits, err)
 }
 
 // fill puts the records of the commits into one batch and tells each commit its first offset.
@@ -231,7 +231,7 @@ func (p *Partition) fill(b *seglog.Batch, commits []*commit, first int64) {
 	}
 }
 
-func (p *Partition) answer(commits []*commit, err error) {
+func answer(commits []*commit, err error) {
 	for _, c := range commits {
 		if c.err == nil {
 			c.err = err

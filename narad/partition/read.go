@@ -52,7 +52,7 @@ func (p *Partition) Read(from int64, maxRecords, maxBytes int, s *Slab) error {
 	if err != nil {
 		return fmt.Errorf("read partition: %w", err)
 	}
-	if at, err := p.decode(frames, s); err != nil {
+	if at, err := s.decode(frames, p.codec); err != nil {
 		s.Records = s.Records[:0]
 		return fmt.Errorf("read partition: %w", &seglog.Damage{File: p.dir, Offset: at, Why: err.Error()})
 	}
@@ -61,7 +61,7 @@ func (p *Partition) Read(from int64, maxRecords, maxBytes int, s *Slab) error {
 }
 
 // decode turns frames into the slab's records. at is the offset of the one that err is about.
-func (p *Partition) decode(frames []seglog.Frame, s *Slab) (at int64, err error) {
+func (s *Slab) decode(frames []seglog.Frame, codec *Codec) (at int64, err error) {
 	sum := 0
 	for _, f := range frames {
 		r, plain, err := decode(f.Seq, f.Body)
@@ -84,7 +84,7 @@ func (p *Partition) decode(frames []seglog.Frame, s *Slab) (at int64, err error)
 			continue
 		}
 		used := len(s.plain)
-		out, err := p.codec.unpack(s.plain[used:used], s.Records[i].Payload, plain)
+		out, err := codec.unpack(s.plain[used:used], s.Records[i].Payload, plain)
 		if err != nil {
 			return f.Seq, err
 		}
