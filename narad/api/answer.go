@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -122,7 +123,7 @@ func (c *call) answer(a answer) {
 }
 
 func (c *call) write(status int, body []byte) {
-	c.Header().Set("Content-Type", "application/json")
+	c.Header().Set("Content-Type", cmp.Or(c.Header().Get("Content-Type"), "application/json"))
 	c.Header().Set("Content-Length", strconv.Itoa(len(body)))
 	c.WriteHeader(status)
 	_, _ = c.Write(body) // the client may have left; there is nobody to tell

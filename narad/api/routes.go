@@ -16,7 +16,7 @@ import (
 type answer struct {
 	status int
 	body   any    // JSON
-	raw    []byte // JSON that is written as it is; instead of body
+	raw    []byte // written as it is instead of body; JSON unless the handler has set a content type
 }
 
 type handler func(c *call) (answer, error)
@@ -85,6 +85,7 @@ func routes() []route {
 	return []route{
 		{pattern: "GET /healthz", handle: healthz},
 		{pattern: "GET /readyz", handle: readyz},
+		{pattern: "GET /openapi.yaml", handle: openAPI},
 
 		{pattern: "POST /v1/topics", handle: withBody(maxBody, wire.TooLarge, createTopic), event: "topic.create"},
 		{pattern: "GET /v1/topics", handle: listTopics},

@@ -32,6 +32,7 @@ type Limits struct {
 	ProducesPerIdentity int           // 0 is no limit
 	ConsumeWait         time.Duration // 10 s
 	Messages            int           // per batch produce, 1,000
+	HeaderBytes         int           // 64 KiB
 }
 
 // Options of a Server.
@@ -58,6 +59,9 @@ type Options struct {
 	Observe func(route, method string, status int, d time.Duration)
 	// Traffic, which may be nil, is called once per request with the bytes of the body that were read, as sent, and those of the answer's.
 	Traffic func(route string, in, out int64)
+	// Starting, which may be nil, tells that this node has not yet seen what was committed before its start: it would deny users and
+	// topics that exist.
+	Starting func() bool
 	// BudgetRefused is called for each batch refused because BatchBytesInFlight was used up.
 	BudgetRefused func()
 }
@@ -83,6 +87,7 @@ func New(o Options) *Server {
 	l.ConsumesPerIdentity = cmp.Or(l.ConsumesPerIdentity, 1024)
 	l.ConsumeWait = cmp.Or(l.ConsumeWait, 10*time.Second)
 	l.Messages = cmp.Or(l.Messages, wire.MaxMessages)
+	l.HeaderBytes = cmp.Or(l.HeaderBytes, 64<<10)
 	if o.Observe == nil {
 		o.Observe = func(string, string, int, time.Duration) {}
 	}
@@ -116,7 +121,30 @@ func (s *Server) Plain() http.Handler {
 	if s.o.Metrics != nil {
 		mux.Handle("GET /metrics", s.o.Metrics)
 	}
-	return mux
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(wire.HeaderRequestID, requestID(r))
+		if unclean(r.URL.EscapedPath()) {
+			http.NotFound(w, r)
+			return
+		}
+		mux.ServeHTTP(w, r)
+	})
+}
+
+// unclean tells whether ServeMux would redirect to the clean path; here that is an unknown route.
+func unclean(escaped string) bool {
+	clean := path.Clean(escaped)
+	return clean != escaped && clean+"/" != escaped || !strings.HasPrefix(escaped, "/") || escaped == "//"
+}
+
+// headerBytes is the size of the header lines. The limit of net/http lets 4 KiB more through than it is set to.
+func headerBytes(h http.Header) (n int) {
+	for name, values := range h {
+		for _, v := range values {
+			n += len(name) + len(": \r\n") + len(v)
+		}
+	}
+	return n
 }
 
 // ServeHTTP answers one request.
@@ -137,14 +165,21 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 	}
+	if headerBytes(r.Header) > s.o.Limits.HeaderBytes {
+		http.Error(c, "431 Request Header Fields Too Large", http.StatusRequestHeaderFieldsTooLarge)
+		return
+	}
+	if s.o.Starting != nil && s.o.Starting() && (strings.HasPrefix(r.URL.Path, "/v1/") || r.URL.Path == "/metrics") {
+		c.refuse(wire.Refuse(wire.Unavailable, "this node is starting").After(time.Second))
+		return
+	}
 	if !s.open(r, escaped) {
 		if err := c.authenticate(); err != nil {
 			c.refuse(err)
 			return
 		}
 	}
-	// ServeMux would redirect to the clean path; here that is an unknown route.
-	if clean := path.Clean(escaped); clean != escaped && clean+"/" != escaped || !strings.HasPrefix(escaped, "/") {
+	if unclean(escaped) {
 		s.unmatched(c, http.NotFoundHandler())
 		return
 	}
@@ -170,7 +205,7 @@ func (s *Server) open(r *http.Request, escaped string) bool {
 		return false
 	}
 	switch escaped {
-	case "/healthz", "/readyz":
+	case "/healthz", "/readyz", "/openapi.yaml":
 		return true
 	case "/metrics":
 		return s.o.MetricsAccess == MetricsEveryone

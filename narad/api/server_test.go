@@ -205,3 +205,18 @@ func TestNoSecretInLogOrAudit(t *testing.T) {
 	require.NotContains(t, all, "spy")
 	require.Equal(t, 6, strings.Count(w.audit.String(), `"msg":"audit"`))
 }
+
+// covers: clients-go-on
+func TestAnswersBeforeAnyRoute(t *testing.T) {
+	w := newWorld(t, func(o *Options) { o.Starting = func() bool { return true } })
+	for _, c := range []struct {
+		port   http.Handler
+		path   string
+		status int
+	}{{w.server, "/v1/topics", 503}, {w.server, "/openapi.yaml", 200}, {w.server.Plain(), "/a/../healthz", 404}, {w.server.Plain(), "//", 404}} {
+		got := httptest.NewRecorder()
+		c.port.ServeHTTP(got, httptest.NewRequest(http.MethodGet, c.path, nil))
+		require.Equal(t, c.status, got.Code, c.path)
+		require.Len(t, got.Header().Get(wire.HeaderRequestID), 16, c.path)
+	}
+}

@@ -71,7 +71,7 @@ func (d Defaults) newTopic(r wire.CreateTopic, parent *meta.Topic) (meta.Topic, 
 		Parent:              r.Parent, FanoutDelayMS: r.FanoutDelayMS,
 	}
 	if parent != nil {
-		t.Partitions = cmp.Or(r.Partitions, parent.Partitions)
+		t.Partitions = cmp.Or(r.Partitions, parent.Partitions, d.Partitions) // a stub has none, and is refused as a parent
 	}
 	if r.RetentionMS != nil {
 		t.RetentionMS = *r.RetentionMS

@@ -33,3 +33,9 @@ func (n *Node) LeavesWithoutRecord() {
 	n.here.Ingress.Decommission(true)
 	(&ask.Here{ID: "gone", Meta: n.meta, Ingress: n.here.Ingress}).CloseIngress()
 }
+
+// Leaving tells whether a member has nothing left and is about to be removed.
+func (n *Node) Leaving(id string) bool {
+	m, _ := n.meta.Member(id)
+	return m.Leaving
+}

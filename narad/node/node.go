@@ -55,7 +55,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 			return nil, err
 		}
 	}
-	n.log.Info("node started", slog.String("api", n.APIAddr()))
+	n.log.Info("node started", slog.String("api", n.APIAddr()), slog.Bool("raft_tls", n.cfg.Cluster.TLSCertFile != ""))
 	return n, nil
 }
 

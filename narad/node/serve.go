@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/pprof"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -41,13 +40,14 @@ func (n *Node) serve(context.Context) error {
 		Limits: api.Limits{
 			BatchBytesInFlight: h.MaxBatchBodyBytesInFlight, ConsumesPerIdentity: h.MaxConsumeInFlightPerUser,
 			ProducesPerIdentity: h.MaxProduceInFlightPerUser,
-			ConsumeWait:         time.Duration(h.MaxConsumeWait),
+			ConsumeWait:         time.Duration(h.MaxConsumeWait), HeaderBytes: h.MaxHeaderBytes,
 		},
 		Metrics: n.metrics.Handler(), MetricsAccess: access,
 		Observe: func(route, method string, status int, d time.Duration) {
 			n.metrics.Broker.HTTPRequests.WithLabelValues(route, method, strconv.Itoa(status)).Inc()
 			n.metrics.Broker.HTTPSeconds.WithLabelValues(route, method).Observe(d.Seconds())
 		},
+		Starting:      func() bool { return !n.status.current.Load() }, // a leader that is lost later closes nothing
 		BudgetRefused: n.metrics.Broker.BudgetRefused.Inc,
 	})
 	if h.MetricsAddr != "" {
@@ -60,33 +60,18 @@ func (n *Node) serve(context.Context) error {
 			return err
 		}
 	}
-	addr, err := n.front.listen("http.addr", h.Addr, n.untilCurrent(server), n.front.certs.config())
+	if n.single() { // a single node has passed a barrier by now
+		n.status.seen()
+	} else {
+		n.loops.run("first look", n.firstLook)
+	}
+	addr, err := n.front.listen("http.addr", h.Addr, server, n.front.certs.config())
 	if err != nil {
 		return err
 	}
 	n.front.addr = addr
 	n.here.Open()
 	return nil
-}
-
-// untilCurrent refuses the API's routes while this replica has not yet seen what was committed before the node started: it would deny
-// users and topics that exist. Once it has, a lost leader closes nothing.
-func (n *Node) untilCurrent(h http.Handler) http.Handler {
-	if n.single() { // a single node has passed a barrier by now
-		n.status.seen()
-		return h
-	}
-	n.loops.run("first look", n.firstLook)
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if n.status.current.Load() || !strings.HasPrefix(r.URL.Path, "/v1/") && r.URL.Path != "/metrics" { // whose users are not known either
-			h.ServeHTTP(w, r)
-			return
-		}
-		w.Header().Set("Content-Type", "application/json")
-		w.Header().Set("Retry-After", "1")
-		w.WriteHeader(http.StatusServiceUnavailable)
-		_, _ = w.Write([]byte(`{"error":"this node is starting"}` + "\n")) // a client that is gone reads nothing
-	})
 }
 
 // firstLook waits until the replica is current for the first time. There is nothing to watch while nobody leads, so it asks again. A node that
