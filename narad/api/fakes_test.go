@@ -42,6 +42,7 @@ type world struct {
 	fail     error // what every port answers, when not nil
 	stub     error // what a produce without records answers
 	out      []wire.Delivery
+	children []wire.ChildEntry
 	waited   time.Duration
 	observed []string
 	panics   bool
@@ -223,7 +224,7 @@ func (p topicPort) DetachLocal(_ context.Context, parent, child string) error {
 }
 
 func (p ports) Listing(_ context.Context, parent string, _ bool) (wire.Children, error) {
-	return wire.Children{Parent: parent}, p.w.fail
+	return wire.Children{Parent: parent, Children: p.w.children}, p.w.fail
 }
 
 func (p ports) Attach(_ context.Context, c Caller, parent string, r wire.AttachChild) (wire.Attached, error) {

@@ -54,3 +54,15 @@ func TestAnOlderRelease(t *testing.T) {
 		require.Contains(t, l, "children")
 	}
 }
+
+// A sender of an older release decodes `remote` as a string.
+//
+// covers: clients-go-on
+func TestASenderGetsTheNameOfALink(t *testing.T) {
+	for agent, want := range map[string]string{"narad-remote": `"remote":"berlin"`, "curl": `"remote":{"name":"berlin",`} {
+		w := newWorld(t)
+		w.children = []wire.ChildEntry{{Name: "stub", RemoteEntry: &wire.RemoteEntry{Remote: "berlin", Link: &wire.Link{Name: "berlin"}}}}
+		got := w.do(req{method: "GET", path: "/v1/topics/parent/children", header: map[string]string{"User-Agent": agent}})
+		require.Contains(t, got.Body.String(), want)
+	}
+}

@@ -82,6 +82,8 @@ func TestARaftCertificateForAnotherHost(t *testing.T) {
 		require.NoError(t, err)
 		all := b.three(func(m *machine) { m.certified(m.name, ca, ca) })
 		third := all[2]
+		require.Equal(t, true, third.log.with("node started")[0]["raft_tls"])
+		require.Equal(t, false, b.single("t").log.with("node started")[0]["raft_tls"])
 		third.stop()
 		third.certified("elsewhere", ca, ca)
 		third.start()

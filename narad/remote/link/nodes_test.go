@@ -37,3 +37,12 @@ func TestEveryMemberHasARow(t *testing.T) {
 		{Name: "old", ID: "b", Holding: []string{"n2"}, NotAnswering: []string{"n4"}},
 	}, c.lingering([]meta.Remote{r}))
 }
+
+// covers: clients-go-on
+func TestFractionsOfAnOlderMemberAreRounded(t *testing.T) {
+	held := crowd{answers: map[string][]Holding{"n2": {{ID: "a", Node: wire.RemoteNode{RTTMS: new(0.3)}}}}}
+	require.Equal(t, new(1.0), held.nodes(meta.Remote{ID: "a"})[0].RTTMS)
+	c := checked{reports: []wire.Check{{Node: "n1"}}}
+	require.NoError(t, c.fold(map[string]CheckReply{"n2": {Report: wire.Check{Result: wire.CheckPass, RTTMS: new(0.3), LaneCapacityPerS: new(9.5)}}}, nil, 0))
+	require.Equal(t, wire.Check{Node: "n2", Result: wire.CheckPass, RTTMS: new(1.0), LaneCapacityPerS: new(10.0)}, c.reports[1])
+}
