@@ -3,22 +3,22 @@ package metrics
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// docs/metrics.md has a row for each series that a node may show, and for no other.
+// docs/metrics.md has a row for each metric that a node may show, with its type and labels, and for no other.
 func TestTheManualHasEveryMetric(t *testing.T) {
 	page, err := os.ReadFile("../../docs/metrics.md")
 	require.NoError(t, err)
-	var told []string
-	for _, row := range regexp.MustCompile("(?m)^\\| `(narad_[a-z_]+)` \\| (gauge|counter|histogram) \\|").FindAllStringSubmatch(string(page), -1) {
-		if row[2] != "histogram" {
-			told = append(told, row[1])
-			continue
-		}
-		told = append(told, row[1]+"_bucket", row[1]+"_sum", row[1]+"_count")
+	var told, declared []string
+	for _, row := range regexp.MustCompile("(?m)^\\| `(narad_[a-z_]+)` \\| ([a-z]+) \\|([^|]*)\\|").FindAllStringSubmatch(string(page), -1) {
+		told = append(told, row[1]+" "+row[2]+" "+strings.NewReplacer("`", "", " ", "").Replace(row[3]))
 	}
-	require.ElementsMatch(t, Names(), told)
+	for _, f := range Families() {
+		declared = append(declared, f.Name+" "+f.Type+" "+strings.Join(f.Labels, ","))
+	}
+	require.ElementsMatch(t, declared, told)
 }

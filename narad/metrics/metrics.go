@@ -1,27 +1,9 @@
-// Package metrics is the one place where the series of a node are named: a Set registers them, the rooms of the
-// house count through small interfaces of their own, and package node joins the two. No label carries a URL, a user name, a
-// key version or a ciphertext.
 package metrics
 
-import (
-	"net/http"
+import "github.com/prometheus/client_golang/prometheus"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
-)
-
-// Set is every series of one node, on a registry of its own, so that several nodes live in one process.
-type Set struct {
-	registry *prometheus.Registry
-	names    *names
-	Fanout   Fanout
-	Remote   Remote
-	Broker   Broker
-}
-
-// Fanout counts the cursors (labels parent, child, and partition where the series is one cursor's). The gauges of cursors are
-// registered by whoever reads the cursors (Set.Collect).
+// Fanout counts the cursors (labels parent, child, and partition where the series is one cursor's). The gauges go on a Page; the
+// counters are reached through Topics.Child.
 type Fanout struct {
 	LagMessages       *prometheus.GaugeVec
 	DueLagSeconds     *prometheus.GaugeVec
@@ -54,76 +36,38 @@ type Remote struct {
 	CredentialDecrypts *prometheus.CounterVec
 	DestinationRefused *prometheus.CounterVec
 	RTT                *prometheus.GaugeVec
-	CredentialAge      *prometheus.GaugeVec // read when it is scraped, like the three below
+	CredentialAge      *prometheus.GaugeVec // on a Page, like the six below
 	KeyCurrent         *prometheus.GaugeVec
 	KeySeals           *prometheus.GaugeVec
 	KeyAge             *prometheus.GaugeVec
+	MaxHeld            *prometheus.GaugeVec
+	Seals              *prometheus.CounterVec
+	ResealOpens        *prometheus.CounterVec
 	Allowlist          prometheus.Gauge
 	PlaintextRaft      prometheus.Gauge
 }
 
-// Broker counts the node around the sender.
-type Broker struct {
-	Produced          *prometheus.CounterVec
-	BytesProduced     prometheus.Counter
-	Consumed          prometheus.Counter
-	BytesConsumed     prometheus.Counter
-	Extended          prometheus.Counter
-	Nacked            prometheus.Counter
-	ConsumeWait       *prometheus.HistogramVec
-	ConsumeEmpty      prometheus.Counter
-	ConsumerDropped   prometheus.Counter
-	ProduceRejections *prometheus.CounterVec
-	HTTPRequests      *prometheus.CounterVec
-	HTTPSeconds       *prometheus.HistogramVec
-	Errors            *prometheus.CounterVec
-	BudgetRefused     prometheus.Counter
-	FsyncSeconds      *prometheus.HistogramVec
-	RaftState         *prometheus.GaugeVec // read when it is scraped, like all below
-	RaftHasLeader     *prometheus.GaugeVec
-	ConsumerLag       *prometheus.GaugeVec
-	InFlight          *prometheus.GaugeVec
-	AckedAhead        *prometheus.GaugeVec
-	OldestUnconsumed  *prometheus.GaugeVec
-	MovesBlocked      *prometheus.GaugeVec
-
-	DecommissionBlocked *prometheus.GaugeVec
-}
-
-// New registers every series.
-func New() *Set {
-	s := Simulated()
-	s.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	return s
-}
-
-// Simulated leaves out the series of the process, which several simulated nodes share and which cost more to read than all others.
-func Simulated() *Set {
-	f := factory{prometheus.NewRegistry(), &names{}}
-	return &Set{registry: f.registry, names: f.names, Fanout: newFanout(f), Remote: newRemote(f), Broker: newBroker(f)}
-}
-
-func newFanout(f factory) Fanout {
+func newFanout(f *factory) Fanout {
 	cursor := []string{"parent", "child", "partition"}
 	link := []string{"parent", "child"}
 	return Fanout{
-		LagMessages:       f.loose("fanout_lag_messages", "Records of the parent that the cursor has not passed.", cursor...),
-		DueLagSeconds:     f.loose("fanout_due_lag_seconds", "Age of the oldest due record that the cursor has not passed.", cursor...),
+		LagMessages:       f.read("fanout_lag_messages", "Records of the parent that the cursor has not passed.", cursor...),
+		DueLagSeconds:     f.read("fanout_due_lag_seconds", "Age of the oldest due record that the cursor has not passed.", cursor...),
 		Committed:         f.counter("fanout_committed_total", "Records that cursors passed.", link...),
 		Dropped:           f.counter("fanout_child_dropped_messages", "Records that retention took before the cursor reached them.", link...),
 		BatchRecords:      f.histogram("fanout_batch_records", "Records in a slab.", prometheus.ExponentialBuckets(1, 4, 8)),
 		BatchBytes:        f.histogram("fanout_batch_bytes", "Bytes in a slab.", prometheus.ExponentialBuckets(256, 4, 9)),
-		State:             f.loose("fanout_remote_state", "1 for the state that the cursor is in.", append(cursor, "state")...),
-		RemoteLagSeconds:  f.loose("fanout_remote_lag_seconds", "Age of the oldest unsent record.", cursor...),
-		RetentionHeadroom: f.loose("fanout_remote_retention_headroom_seconds", "Time until retention reaches the oldest unsent record.", cursor...),
-		LastSuccess:       f.loose("fanout_remote_last_success_timestamp_seconds", "Unix time of the last accepted request.", link...),
+		State:             f.read("fanout_remote_state", "1 for the state that the cursor is in.", append(cursor, "state")...),
+		RemoteLagSeconds:  f.read("fanout_remote_lag_seconds", "Age of the oldest unsent record.", cursor...),
+		RetentionHeadroom: f.read("fanout_remote_retention_headroom_seconds", "Time until retention reaches the oldest unsent record.", cursor...),
+		LastSuccess:       f.read("fanout_remote_last_success_timestamp_seconds", "Unix time of the last accepted request.", link...),
 		Rereads:           f.counter("fanout_remote_rereads_total", "Slabs read again because they could not be held.", link...),
 		CheckFailures:     f.counter("fanout_remote_check_failures_total", "Checks of the target that errored.", link...),
 		Skipped:           f.counter("fanout_remote_skipped_records_total", "Records passed unsent because an admin skipped them.", link...),
 	}
 }
 
-func newRemote(f factory) Remote {
+func newRemote(f *factory) Remote {
 	const r = "remote"
 	return Remote{
 		Requests:           f.counter("remote_requests_total", "Requests to the remote by status, or error.", r, "code"),
@@ -140,117 +84,173 @@ func newRemote(f factory) Remote {
 		CredentialDecrypts: f.counter("remote_credential_decrypts_total", "Decrypts, one per credential version.", r),
 		DestinationRefused: f.counter("remote_destination_refused_total", "Dials that the address guard refused.", r, "reason"),
 		RTT:                f.gauge("remote_rtt_seconds", "Time of TCP and TLS of the last connection.", r),
-		CredentialAge:      f.loose("remote_credential_age_seconds", "Time since the password was set.", r),
-		KeyCurrent:         f.loose("remote_credential_key_current", "1 when the password is sealed under the current key.", r),
-		KeySeals:           f.loose("remote_key_seals", "Passwords sealed on this node under a key since it started.", "key"),
-		KeyAge:             f.loose("remote_key_age_seconds", "Age of the oldest password that is sealed under a key.", "key"),
+		CredentialAge:      f.read("remote_credential_age_seconds", "Time since the password was set.", r),
+		KeyCurrent:         f.read("remote_credential_key_current", "1 when the password is sealed under the current key.", r),
+		KeySeals:           f.read("remote_key_seals", "Passwords sealed on this node under a key since it started.", "key"),
+		KeyAge:             f.read("remote_key_age_seconds", "Age of the oldest password that is sealed under a key.", "key"),
+		MaxHeld:            f.read("remotes_max_held_bytes", "The setting remotes.max_held_bytes."),
+		Seals:              f.readCounter("remote_seals_total", "Passwords sealed on this node under its current key."),
+		ResealOpens:        f.readCounter("remote_reseal_opens_total", "Passwords opened on this node to be sealed under its current key."),
 		Allowlist:          f.oneGauge("remotes_allowlist_configured", "1 when remotes.allowed_hosts is set."),
 		PlaintextRaft:      f.oneGauge("remotes_plaintext_raft", "1 when remotes are held over plaintext Raft."),
 	}
 }
 
-func newBroker(f factory) Broker {
-	return Broker{
-		Produced:          f.counter("messages_produced_total", "Records committed.", "topic", "partition"),
-		BytesProduced:     f.one("bytes_produced_total", "Payload bytes accepted."),
-		Consumed:          f.one("messages_consumed_total", "Records leased to consumers."),
-		BytesConsumed:     f.one("bytes_consumed_total", "Payload bytes leased to consumers."),
-		Extended:          f.one("ack_extended_total", "Leases renewed."),
-		Nacked:            f.one("nack_total", "Leases given back."),
-		ConsumeWait:       f.histograms("consume_wait_seconds", "Time of a consume by what it ended with: records, empty, error.", "topic", "outcome"),
-		ConsumeEmpty:      f.one("consume_empty_total", "Consumes that were answered without a record."),
-		ConsumerDropped:   f.one("consumer_dropped_messages", "Records that retention took before they were acked."),
-		ProduceRejections: f.counter("produce_rejections_total", "Produces refused.", "topic", "reason"),
-		HTTPRequests:      f.counter("http_requests_total", "Requests answered.", "route", "method", "status"),
-		HTTPSeconds:       f.histograms("http_request_duration_seconds", "Time of a request.", "route", "method"),
-		Errors:            f.counter("errors_total", "Errors that were neither answered nor retried.", "component", "kind"),
-		BudgetRefused:     f.one("http_batch_body_budget_rejections_total", "Batch produces refused because too many large bodies were being read."),
-		FsyncSeconds:      f.histograms("storage_fsync_duration_seconds", "Time of one fsync of a partition's log.", "topic", "partition"),
-		RaftState:         f.loose("raft_state", "1 for the state of this node's Raft.", "state"),
-		RaftHasLeader:     f.loose("raft_has_leader", "1 while a leader is known."),
-		ConsumerLag:       f.loose("consumer_lag_messages", "Records of the partition above its consumers' frontier.", "topic", "partition"),
-		InFlight:          f.loose("inflight_size", "Records leased to consumers on this node."),
-		AckedAhead:        f.loose("acked_ahead_size", "Acks above the frontiers on this node."),
-		OldestUnconsumed:  f.loose("oldest_unconsumed_message_age_seconds", "Age of the oldest record above a frontier on this node, 0 when there is none."),
-		MovesBlocked:      f.loose("moves_blocked", "Moves of the cluster that cannot go on, by what they wait for.", "reason"),
+// Broker counts the node around the sender.
+type Broker struct {
+	unfollowed
+	Errors              *prometheus.CounterVec
+	BudgetRefused       prometheus.Counter
+	HTTPInFlight        prometheus.Gauge
+	BootSeconds         prometheus.Gauge
+	VerifyQueued        *prometheus.GaugeVec
+	Topics              *prometheus.GaugeVec
+	Partitions          *prometheus.GaugeVec
+	RaftState           *prometheus.GaugeVec
+	RaftHasLeader       *prometheus.GaugeVec
+	ConsumerLag         *prometheus.GaugeVec
+	MovesBlocked        *prometheus.GaugeVec
+	DecommissionBlocked *prometheus.GaugeVec
+}
 
-		DecommissionBlocked: f.loose("decommission_blocked", "1 for what keeps a member's decommission from its end, on the leader.", "node", "reason"),
+func newBroker(f *factory) Broker {
+	return Broker{
+		Errors:              f.counter("errors_total", "Errors that an operator should look into.", "component", "kind"),
+		BudgetRefused:       f.one("http_batch_body_budget_rejections_total", "Batch produces refused because too many large bodies were being read."),
+		HTTPInFlight:        f.oneGauge("http_requests_in_flight", "Requests to the API that are being answered."),
+		BootSeconds:         f.oneGauge("boot_duration_seconds", "Time from the start until the API listened."),
+		VerifyQueued:        f.read("auth_verify_queued", "Passwords that wait to be verified or hashed."),
+		Topics:              f.read("topics_total", "Topics and stubs."),
+		Partitions:          f.read("partitions_total", "Partitions of this node."),
+		RaftState:           f.read("raft_state", "1 for the state of this node's Raft, 0 for the others.", "state"),
+		RaftHasLeader:       f.read("raft_has_leader", "1 while a leader is known."),
+		ConsumerLag:         f.read("consumer_lag_messages", "Records of the partition above its consumers' frontier.", "topic", "partition"),
+		MovesBlocked:        f.read("moves_blocked", "Moves of the cluster that cannot go on, by what they wait for.", "reason"),
+		DecommissionBlocked: f.read("decommission_blocked", "1 for what keeps a member's decommission from its end, on the leader.", "node", "reason"),
 	}
 }
 
-// GaugeFunc adds a gauge that is read when it is scraped, such as ingress_dispatch_backlog_records.
-func (s *Set) GaugeFunc(name, help string, read func() float64) {
-	s.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "narad", Name: name, Help: help}, read))
+// Queue is what the consumers of each partition have left.
+type Queue struct {
+	InFlight         *prometheus.GaugeVec
+	AckedAhead       *prometheus.GaugeVec
+	OldestUnconsumed *prometheus.GaugeVec
 }
 
-// CounterFunc adds a counter that is read when it is scraped, such as remote_seals_total.
-func (s *Set) CounterFunc(name, help string, read func() float64) {
-	s.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: "narad", Name: name, Help: help}, read))
+func newQueue(f *factory) Queue {
+	return Queue{
+		InFlight:         f.read("inflight_size", "Records leased to consumers.", "topic", "partition"),
+		AckedAhead:       f.read("acked_ahead_size", "Acks above the frontier.", "topic", "partition"),
+		OldestUnconsumed: f.read("oldest_unconsumed_message_age_seconds", "Age of the record at the frontier, 0 when there is none.", "topic", "partition"),
+	}
 }
 
-// Collect adds a collector of its owner's, for series whose labels come and go.
-func (s *Set) Collect(c prometheus.Collector) { s.registry.MustRegister(c) }
-
-// Describe names every series that is registered, with its labels, whether or not it has a value yet.
-func (s *Set) Describe(ch chan<- *prometheus.Desc) { s.registry.Describe(ch) }
-
-// Handler serves the text format.
-func (s *Set) Handler() http.Handler {
-	return promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{})
+// Schema counts the validation of payloads.
+type Schema struct {
+	Seconds    prometheus.Histogram
+	InFlight   prometheus.Gauge
+	Rejections *prometheus.CounterVec
 }
 
-// factory makes registered vectors under the prefix narad_.
-type factory struct {
-	registry *prometheus.Registry
-	names    *names
+func newSchema(f *factory) Schema {
+	return Schema{
+		Seconds:    f.histogram("schema_validation_seconds", "Time to validate a payload.", prometheus.ExponentialBuckets(0.00001, 4, 10)),
+		InFlight:   f.oneGauge("schema_validations_in_flight", "Payloads that are being validated or wait for it."),
+		Rejections: f.counter("schema_rejections_total", "Payloads and schemas that were refused.", "reason"),
+	}
 }
 
-func (f factory) counter(name, help string, labels ...string) *prometheus.CounterVec {
-	f.names.add(name)
-	v := prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "narad", Name: name, Help: help}, labels)
-	f.registry.MustRegister(v)
-	return v
+// Storage is the node's files.
+type Storage struct {
+	PartitionBytes    *prometheus.GaugeVec
+	Segments          *prometheus.GaugeVec
+	TopicBytes        *prometheus.GaugeVec
+	DirBytes          *prometheus.GaugeVec
+	Available         *prometheus.GaugeVec
+	Capacity          *prometheus.GaugeVec
+	OpenLogs          *prometheus.GaugeVec
+	Evicted           prometheus.Counter
+	ColdSwept         prometheus.Counter
+	Backlog           *prometheus.GaugeVec
+	WALFailed         *prometheus.GaugeVec
+	QuarantinedCopies *prometheus.GaugeVec
+	QuarantinedBytes  *prometheus.GaugeVec
 }
 
-func (f factory) gauge(name, help string, labels ...string) *prometheus.GaugeVec {
-	f.names.add(name)
-	v := prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "narad", Name: name, Help: help}, labels)
-	f.registry.MustRegister(v)
-	return v
+func newStorage(f *factory) Storage {
+	return Storage{
+		PartitionBytes:    f.read("partition_size_bytes", "Bytes of the partition's segments.", "topic", "partition"),
+		Segments:          f.read("segments", "Segments of the partition.", "topic", "partition"),
+		TopicBytes:        f.read("topic_bytes", "Bytes of the topic's segments on this node.", "topic"),
+		DirBytes:          f.read("data_dir_size_bytes", "Bytes of the files in the data folder."),
+		Available:         f.read("data_dir_available_bytes", "Bytes that may still be written to the disk of the data folder."),
+		Capacity:          f.read("data_dir_capacity_bytes", "Size of the disk of the data folder."),
+		OpenLogs:          f.read("open_partition_logs", "Partitions whose files are open."),
+		Evicted:           f.one("idle_logs_evicted_total", "Times that the files of an idle partition were closed."),
+		ColdSwept:         f.one("cold_retention_swept_total", "Times that retention deleted records of a partition with closed files."),
+		Backlog:           f.read("ingress_dispatch_backlog_records", "Accepted records that are not yet in their partition."),
+		WALFailed:         f.read("ingress_wal_failed", "1 while the ingress WAL takes no records until the next start."),
+		QuarantinedCopies: f.read("quarantined_copies", "Copies that were set aside instead of deleted."),
+		QuarantinedBytes:  f.read("quarantined_bytes", "Bytes of the copies that were set aside."),
+	}
 }
 
-// loose makes a gauge that its owner registers through Collect, because its label sets come and go with cursors.
-func (f factory) loose(name, help string, labels ...string) *prometheus.GaugeVec {
-	f.names.add(name)
-	return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "narad", Name: name, Help: help}, labels)
+// Raft is this node's replica of the metadata.
+type Raft struct {
+	Term             *prometheus.GaugeVec
+	LastIndex        *prometheus.GaugeVec
+	CommitIndex      *prometheus.GaugeVec
+	AppliedIndex     *prometheus.GaugeVec
+	Pending          *prometheus.GaugeVec
+	LastContact      *prometheus.GaugeVec
+	Voters           *prometheus.GaugeVec
+	Nonvoters        *prometheus.GaugeVec
+	CertNotAfter     *prometheus.GaugeVec
+	Bytes            *prometheus.GaugeVec
+	StateIndex       *prometheus.GaugeVec
+	ApplyErrors      *prometheus.CounterVec
+	SnapshotBytes    *prometheus.GaugeVec
+	SnapshotSeconds  *prometheus.GaugeVec
+	SnapshotFailures *prometheus.CounterVec
 }
 
-func (f factory) histograms(name, help string, labels ...string) *prometheus.HistogramVec {
-	f.names.add(name+"_bucket", name+"_sum", name+"_count")
-	v := prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Namespace: "narad", Name: name, Help: help, Buckets: prometheus.ExponentialBuckets(0.0005, 4, 10),
-	}, labels)
-	f.registry.MustRegister(v)
-	return v
+func newRaft(f *factory) Raft {
+	return Raft{
+		Term:             f.read("raft_term", "The term as this node knows it."),
+		LastIndex:        f.read("raft_last_log_index", "The last entry of this node's log."),
+		CommitIndex:      f.read("raft_commit_index", "The last entry known to be committed."),
+		AppliedIndex:     f.read("raft_applied_index", "The last entry handed to the state machine."),
+		Pending:          f.read("raft_fsm_pending", "Batches of entries that wait for the state machine."),
+		LastContact:      f.read("raft_last_contact_seconds", "Time since a leader was heard, or since the start; 0 on the leader."),
+		Voters:           f.read("raft_voters", "Members with a vote."),
+		Nonvoters:        f.read("raft_nonvoters", "Members without a vote."),
+		CertNotAfter:     f.gauge("raft_tls_cert_not_after_seconds", "Unix time at which a certificate of Raft ends.", "kind"),
+		Bytes:            f.read("metastore_fsm_bytes", "Bytes of the metadata on the disk: log and snapshots."),
+		StateIndex:       f.read("metastore_applied_index", "The last entry applied to the metadata."),
+		ApplyErrors:      f.readCounter("metastore_apply_errors_total", "Entries that were refused, or that stopped the replica.", "kind"),
+		SnapshotBytes:    f.read("metastore_snapshot_bytes", "Size of the last snapshot written since the start."),
+		SnapshotSeconds:  f.read("metastore_snapshot_duration_seconds", "Time to write the last snapshot."),
+		SnapshotFailures: f.readCounter("metastore_snapshot_failures_total", "Snapshots that could not be written."),
+	}
 }
 
-func (f factory) histogram(name, help string, buckets []float64) prometheus.Histogram {
-	f.names.add(name+"_bucket", name+"_sum", name+"_count")
-	h := prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: "narad", Name: name, Help: help, Buckets: buckets})
-	f.registry.MustRegister(h)
-	return h
+// Cluster is this node among the others. Moves are counted by the node that the partition goes to.
+type Cluster struct {
+	MovesInFlight     prometheus.Gauge
+	Moves             *prometheus.CounterVec
+	MoveSeconds       prometheus.Histogram
+	MoveBytes         prometheus.Counter
+	HeartbeatFailures *prometheus.GaugeVec
+	LastHeartbeat     *prometheus.GaugeVec
 }
 
-func (f factory) one(name, help string) prometheus.Counter {
-	f.names.add(name)
-	c := prometheus.NewCounter(prometheus.CounterOpts{Namespace: "narad", Name: name, Help: help})
-	f.registry.MustRegister(c)
-	return c
-}
-
-func (f factory) oneGauge(name, help string) prometheus.Gauge {
-	f.names.add(name)
-	g := prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "narad", Name: name, Help: help})
-	f.registry.MustRegister(g)
-	return g
+func newCluster(f *factory) Cluster {
+	return Cluster{
+		MovesInFlight:     f.oneGauge("moves_inflight", "Partitions on their way to this node."),
+		Moves:             f.counter("moves_total", "Moves to this node that ended.", "outcome"),
+		MoveSeconds:       f.histogram("moves_duration_seconds", "Time of a completed move to this node.", prometheus.ExponentialBuckets(0.25, 4, 8)),
+		MoveBytes:         f.one("moves_bytes_total", "Bytes of records that moves copied to this node."),
+		HeartbeatFailures: f.read("member_heartbeat_failures", "Heartbeats in a row that no leader took."),
+		LastHeartbeat:     f.read("member_heartbeat_last_success_timestamp_seconds", "Unix time at which a leader last took a heartbeat."),
+	}
 }

@@ -3,13 +3,8 @@ package node
 import (
 	"context"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"narad.example/narad/ask"
 )
-
-// DescribeMetrics names every series that the node has registered.
-func (n *Node) DescribeMetrics(ch chan<- *prometheus.Desc) { n.metrics.Describe(ch) }
 
 // Cluster is the ID that the node knows of its cluster.
 func (n *Node) Cluster() string { return n.meta.Cluster() }

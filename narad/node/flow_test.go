@@ -219,11 +219,11 @@ func TestRetentionRuns(t *testing.T) {
 			}
 		}
 		require.Len(t, m.consume("short", 1), 1)
-		time.Sleep(time.Hour + 3*time.Minute)
+		time.Sleep(time.Hour + 6*time.Minute)
 		require.Equal(t, 10, m.count("forever"))
 		m.produce("short", "k", "new")
 		require.Equal(t, []string{"new"}, m.consume("short", 10))
 		require.Len(t, m.consume("forever", 20), 10)
-		require.Equal(t, "9", m.series("narad_consumer_dropped_messages"))
+		m.shows(map[string]float64{"consumer_dropped_messages": 9})
 	})
 }

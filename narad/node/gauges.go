@@ -2,219 +2,145 @@ package node
 
 import (
 	"context"
-	"strconv"
-	"sync"
+	"io/fs"
+	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
-	"narad.example/narad/cluster"
-	"narad.example/narad/fanout"
-	"narad.example/narad/partition"
+	"narad.example/narad/metrics"
+	"narad.example/narad/vfs"
 )
 
-// scraped are gauges that are read at each scrape: what is gone has no series.
-type scraped struct {
-	gauges []*prometheus.GaugeVec
-	read   func(out *readings) // may wait for the disk, so that it holds no lock
+// measureEvery is how often the files of the data folder are added up.
+const measureEvery = time.Minute
 
-	mu sync.Mutex // one scrape at a time fills the gauges
+// gauges reads the figures of the node as a whole.
+type gauges struct {
+	*Node
+	started time.Time
+	files   atomic.Pointer[files] // nil until they were measured
 }
 
-type readings []reading
-
-type reading struct {
-	gauge  *prometheus.GaugeVec
-	value  float64
-	labels []string
+// files is what lies in the data folder.
+type files struct {
+	bytes, raftBytes     int64
+	setAside, asideBytes int64
 }
 
-func (r *readings) add(g *prometheus.GaugeVec, value float64, labels ...string) {
-	*r = append(*r, reading{g, value, labels})
+// showGauges puts what is read, not counted, on the page of the metrics.
+func (n *Node) showGauges() {
+	whole, topics := &gauges{Node: n, started: time.Now()}, &topicGauges{Node: n}
+	n.metrics.Show(whole.page)
+	n.metrics.Show(topics.page)
+	n.loops.run("gauges of topics", repeat(refreshEvery, topics.refresh))
+	n.loops.run("size of the data folder", repeat(measureEvery, whole.measure))
 }
 
-// Describe names the gauges.
-func (s *scraped) Describe(ch chan<- *prometheus.Desc) {
-	for _, g := range s.gauges {
-		g.Describe(ch)
-	}
-}
-
-// Collect fills the gauges and hands them on.
-func (s *scraped) Collect(ch chan<- prometheus.Metric) {
-	var found readings
-	s.read(&found)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, g := range s.gauges {
-		g.Reset()
-	}
-	for _, r := range found {
-		r.gauge.WithLabelValues(r.labels...).Set(r.value)
-	}
-	for _, g := range s.gauges {
-		g.Collect(ch)
-	}
-}
-
-// gauges registers what is read at each scrape.
-func (n *Node) gauges() {
-	b, f, r := &n.metrics.Broker, &n.metrics.Fanout, &n.metrics.Remote
-	for _, s := range []*scraped{
-		{read: (&frontiers{n: n}).read, gauges: []*prometheus.GaugeVec{b.ConsumerLag, b.InFlight, b.AckedAhead, b.OldestUnconsumed}},
-		{read: n.member.read, gauges: []*prometheus.GaugeVec{b.RaftState, b.RaftHasLeader, b.MovesBlocked, b.DecommissionBlocked}},
-		{read: n.readCursors, gauges: []*prometheus.GaugeVec{
-			f.LagMessages, f.DueLagSeconds, f.State, f.RemoteLagSeconds, f.RetentionHeadroom, f.LastSuccess,
-		}},
-		{read: n.remote.read, gauges: []*prometheus.GaugeVec{r.CredentialAge, r.KeyCurrent, r.KeySeals, r.KeyAge}},
-	} {
-		n.metrics.Collect(s)
-	}
-	in, keys := n.here.Ingress, n.remote.keys
-	n.metrics.GaugeFunc("ingress_dispatch_backlog_records", "Accepted records that are not yet in their partition.",
-		func() float64 { return float64(in.BacklogTotal()) })
-	n.metrics.GaugeFunc("ingress_wal_failed", "1 while the ingress WAL takes no records until the next start.", func() float64 {
-		if in.Failed() != nil {
-			return 1
+// repeat makes a loop that does something at once, and again each time it has paused for so long.
+func repeat(pause time.Duration, do func(context.Context)) func(context.Context) error {
+	return func(ctx context.Context) error {
+		for {
+			do(ctx)
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-time.After(pause):
+			}
 		}
-		return 0
+	}
+}
+
+func (g *gauges) measure(context.Context) {
+	var f files
+	vfs.Walk(g.o.FS, g.cfg.Storage.DataDir, func(file fs.FileInfo) {
+		f.bytes += file.Size()
+		if strings.Contains(file.Name(), ".torn-") { // the end of a log that a start cut off
+			f.setAside++
+			f.asideBytes += file.Size()
+		}
 	})
-	n.metrics.CounterFunc("remote_seals_total", "Passwords sealed on this node under its current key.",
-		func() float64 { return float64(keys.Seals(n.meta.Salt())) })
-	n.metrics.CounterFunc("remote_reseal_opens_total", "Passwords opened on this node to be sealed under its current key.",
-		func() float64 { return float64(keys.Reopened()) })
-	n.metrics.GaugeFunc("topics_total", "Topics and stubs.", func() float64 { return float64(len(n.meta.Topics())) })
-	n.metrics.GaugeFunc("partitions_total", "Partitions of this node.", func() float64 {
-		total := 0
-		for range n.owned.all() {
-			total++
-		}
-		return float64(total)
-	})
+	vfs.Walk(vfs.OS(), g.raftDir(), func(file fs.FileInfo) { f.raftBytes += file.Size() })
+	g.files.Store(&f)
 }
 
-// read tells what the members and the moves between them are at.
-func (m *member) read(out *readings) {
-	b := &m.metrics.Broker
-	out.add(b.RaftState, 1, m.meta.RaftState())
-	leader := 0.0
-	if _, _, ok := m.meta.Leader(); ok {
-		leader = 1
+func (g *gauges) page() *metrics.Page {
+	out := g.metrics.NewPage()
+	out.Add(g.metrics.Broker.VerifyQueued, float64(g.control.Queued()))
+	g.storage(out)
+	g.raft(out)
+	g.heartbeats(out)
+	g.remote.read(out)
+	return out
+}
+
+func (g *gauges) storage(out *metrics.Page) {
+	m := &g.metrics.Storage
+	out.Add(m.Backlog, float64(g.here.Ingress.BacklogTotal()))
+	out.Add(m.WALFailed, oneIf(g.here.Ingress.Failed() != nil))
+	if available, capacity, err := vfs.Space(g.o.FS, g.cfg.Storage.DataDir); err == nil {
+		out.Add(m.Available, float64(available))
+		out.Add(m.Capacity, float64(capacity))
 	}
-	out.add(b.RaftHasLeader, leader)
-	blocked := map[string]float64{}
-	moves, _ := (&cluster.Moves{Meta: m.meta, Dead: m.dead}).Moves(context.Background()) // it fails never: it reads the replica
-	for _, move := range moves.Moves {
-		blocked[move.Blocked]++
-	}
-	for _, reason := range cluster.BlockedReasons() {
-		out.add(b.MovesBlocked, blocked[reason], reason)
-	}
-	for _, other := range m.meta.Members() {
-		for _, why := range m.nodes.Members.Blocked(other.ID) {
-			out.add(b.DecommissionBlocked, 1, other.ID, why.Code)
-		}
+	if f := g.files.Load(); f != nil {
+		out.Add(m.DirBytes, float64(f.bytes))
+		out.Add(m.QuarantinedCopies, float64(f.setAside))
+		out.Add(m.QuarantinedBytes, float64(f.asideBytes))
+		out.Add(g.metrics.Raft.Bytes, float64(f.raftBytes))
 	}
 }
 
-// frontiers tells what consumers have left.
-type frontiers struct {
-	n *Node
-
-	mu      sync.Mutex // guards waiting
-	waiting map[place]oldest
+func (g *gauges) raft(out *metrics.Page) {
+	b, m, s, now := &g.metrics.Broker, &g.metrics.Raft, g.meta.Stats(), g.meta.RaftState()
+	for _, state := range []string{"follower", "candidate", "leader", "shutdown"} {
+		out.Add(b.RaftState, oneIf(state == now), state)
+	}
+	_, _, led := g.meta.Leader()
+	out.Add(b.RaftHasLeader, oneIf(led))
+	out.Add(m.LastContact, min(g.meta.LastContact(), time.Since(g.started)).Seconds())
+	out.Add(m.Term, float64(g.meta.Term()))
+	out.Add(m.LastIndex, float64(s.LastIndex))
+	out.Add(m.CommitIndex, float64(s.CommitIndex))
+	out.Add(m.AppliedIndex, float64(s.AppliedIndex))
+	out.Add(m.Pending, float64(s.Pending))
+	var voters, nonvoters float64
+	for _, server := range g.meta.Servers() {
+		voters += oneIf(!server.Waits)
+		nonvoters += oneIf(server.Waits)
+	}
+	out.Add(m.Voters, voters)
+	out.Add(m.Nonvoters, nonvoters)
+	out.Add(m.StateIndex, float64(g.meta.Applied()))
+	out.Add(m.ApplyErrors, float64(s.Refused), "refused")
+	out.Add(m.ApplyErrors, oneIf(g.meta.Failed() != nil), "fatal")
+	out.Add(m.SnapshotBytes, float64(s.SnapshotBytes))
+	out.Add(m.SnapshotSeconds, s.SnapshotTook.Seconds())
+	out.Add(m.SnapshotFailures, float64(s.SnapshotFailures))
 }
 
-// place is a partition of a topic incarnation.
-type place struct {
-	topicID   string
-	partition int
+func (g *gauges) heartbeats(out *metrics.Page) {
+	m, missed, taken := &g.metrics.Cluster, 0, time.Now() // a node without peers always hears itself
+	if g.member.beats != nil {
+		missed, taken = g.member.beats.Sent()
+	}
+	out.Add(m.HeartbeatFailures, float64(missed))
+	if !taken.IsZero() {
+		out.Add(m.LastHeartbeat, float64(g.wall().Add(-time.Since(taken)).Unix()))
+	}
 }
 
-// oldest is the record at a partition's frontier and when it was committed, kept from scrape to scrape so that no scrape wakes a
-// partition at rest.
-type oldest struct {
-	offset, commitMS int64
-}
-
-func (f *frontiers) read(out *readings) {
-	f.mu.Lock()
-	known := f.waiting
-	f.mu.Unlock()
-	b, leased, ahead := &f.n.metrics.Broker, 0, 0
-	for _, t := range f.n.meta.Topics() {
-		for _, s := range f.n.here.Queues.Stats(t.ID) {
-			leased += s.InFlight
-			ahead += s.AckedAhead
-		}
+func oneIf(holds bool) float64 {
+	if holds {
+		return 1
 	}
-	out.add(b.InFlight, float64(leased))
-	out.add(b.AckedAhead, float64(ahead))
-	waiting, age := map[place]oldest{}, time.Duration(0)
-	for t, p := range f.n.owned.all() {
-		part, err := f.n.owned.open(t, p)
-		if err != nil {
-			continue // it is being deleted, or does not open, which whoever uses it reports
-		}
-		frontier := f.n.owned.frontier(t.ID, p)
-		if frontier < 0 {
-			continue
-		}
-		out.add(b.ConsumerLag, float64(max(0, part.HighWatermark()-frontier)), t.Name, strconv.Itoa(p))
-		at := place{t.ID, p}
-		if o, ok := oldestFrom(part, frontier, known[at]); ok {
-			waiting[at] = o
-			age = max(age, part.Age(f.n.wall(), o.offset, o.commitMS))
-		}
-	}
-	out.add(b.OldestUnconsumed, age.Seconds())
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.waiting = waiting
-}
-
-// oldestFrom finds the oldest record at or above a frontier. known is what was found before; ok is false when there is none, or it does
-// not read, which whoever consumes it reports.
-func oldestFrom(part *partition.Partition, frontier int64, known oldest) (o oldest, ok bool) {
-	at := max(frontier, part.Oldest())
-	if at >= part.HighWatermark() {
-		return oldest{}, false
-	}
-	if known.commitMS > 0 && known.offset == at {
-		return known, true
-	}
-	ms, err := part.CommitTime(at)
-	return oldest{at, ms}, err == nil
-}
-
-// readCursors tells where the running cursors are.
-func (n *Node) readCursors(out *readings) {
-	m, now := &n.metrics.Fanout, n.wall()
-	newest := map[[2]string]int64{}
-	for _, c := range n.here.Runner.All() {
-		p := strconv.Itoa(c.Partition)
-		out.add(m.LagMessages, float64(c.Lag()), c.Parent, c.Child, p)
-		out.add(m.DueLagSeconds, c.DueLagSeconds(now), c.Parent, c.Child, p)
-		if c.Remote == "" {
-			continue
-		}
-		out.add(m.State, 1, c.Parent, c.Child, p, string(c.State))
-		out.add(m.RemoteLagSeconds, c.LagSeconds(now), c.Parent, c.Child, p)
-		if t, ok := n.meta.TopicByID(c.ParentID); ok && t.RetentionMS > 0 {
-			out.add(m.RetentionHeadroom, c.Headroom(now, t.RetentionMS), c.Parent, c.Child, p)
-		}
-		if link := [2]string{c.Parent, c.Child}; c.LastSuccess > 0 {
-			newest[link] = fanout.LaterSuccess(newest[link], c.LastSuccess, now)
-		}
-	}
-	for link, ms := range newest {
-		out.add(m.LastSuccess, float64(ms)/1000, link[:]...)
-	}
+	return 0
 }
 
 // read tells the age of credentials, and which keys they are sealed under: the current one or a previous one, whatever their versions.
-func (r *remotePlane) read(out *readings) {
+func (r *remotePlane) read(out *metrics.Page) {
 	m, salt := &r.metrics.Remote, r.meta.Salt()
+	out.Add(m.MaxHeld, float64(r.cfg.Remotes.MaxHeldBytes))
+	out.Add(m.Seals, float64(r.keys.Seals(salt)))
+	out.Add(m.ResealOpens, float64(r.keys.Reopened()))
 	current := r.keys.Version(salt)
 	oldest := map[string]float64{}
 	for _, remote := range r.meta.Remotes() {
@@ -224,13 +150,13 @@ func (r *remotePlane) read(out *readings) {
 		}
 		age := max(0, r.wall().Sub(time.UnixMilli(remote.SetAtMS)).Seconds())
 		oldest[key] = max(oldest[key], age)
-		out.add(m.CredentialAge, age, remote.Name)
-		out.add(m.KeyCurrent, isCurrent, remote.Name)
+		out.Add(m.CredentialAge, age, remote.Name)
+		out.Add(m.KeyCurrent, isCurrent, remote.Name)
 	}
 	for key, age := range oldest {
-		out.add(m.KeyAge, age, key)
+		out.Add(m.KeyAge, age, key)
 	}
 	if current != "" {
-		out.add(m.KeySeals, float64(r.keys.Seals(salt)), "current")
+		out.Add(m.KeySeals, float64(r.keys.Seals(salt)), "current")
 	}
 }

@@ -16,7 +16,7 @@ func leader(all []*machine) *machine {
 		if m.node == nil {
 			continue
 		}
-		if _, page := m.get("/metrics", true); hasSeries(page, "narad_raft_state", `state="leader"`) {
+		if _, page := m.get("/metrics", true); hasSeries(page, "narad_raft_state", `state="leader"} 1`) {
 			return m
 		}
 	}

@@ -39,6 +39,7 @@ type Node struct {
 // Start builds and starts a node. It returns once the API answers; a failure closes what was opened and names the setting or
 // the folder that is wrong.
 func Start(ctx context.Context, o Options) (*Node, error) {
+	began := time.Now()
 	s, here := newSite(o), &ask.Here{ID: o.Config.Cluster.NodeID}
 	n := &Node{
 		site: s, status: newStatus(), front: newFront(s), remote: &remotePlane{site: s}, here: here, nodes: &ask.Nodes{Here: here, Now: s.wall},
@@ -55,6 +56,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 			return nil, err
 		}
 	}
+	n.metrics.Broker.BootSeconds.Set(time.Since(began).Seconds())
 	n.log.Info("node started", slog.String("api", n.APIAddr()), slog.Bool("raft_tls", n.cfg.Cluster.TLSCertFile != ""))
 	return n, nil
 }

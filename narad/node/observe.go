@@ -2,149 +2,204 @@ package node
 
 import (
 	"context"
-	"strconv"
+	"errors"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"narad.example/narad/ask"
+	"narad.example/narad/ingress"
 	"narad.example/narad/metrics"
+	"narad.example/narad/partition"
+	"narad.example/narad/peer"
 	"narad.example/narad/wire"
 )
 
-// The observers below join the rooms' own counting interfaces with the series of package metrics.
+// The observers below join the parts' own counting interfaces with the series of package metrics.
 
-type ingressObserver struct{ m *metrics.Broker }
+type ingressObserver struct{ m *metrics.Set }
 
-func (o ingressObserver) Accepted(_ int, payloadBytes int64) {
-	o.m.BytesProduced.Add(float64(payloadBytes))
-}
-func (o ingressObserver) Rejected(topic, reason string) {
-	o.m.ProduceRejections.WithLabelValues(topic, reason).Inc()
-}
-func (o ingressObserver) Committed(topic string, partition, records int) {
-	o.m.Produced.WithLabelValues(topic, strconv.Itoa(partition)).Add(float64(records))
-}
+// Accepted and Committed tell less than countedCommits sees.
+func (ingressObserver) Accepted(int, int64)        {}
+func (ingressObserver) Committed(string, int, int) {}
+
+func (o ingressObserver) Rejected(topic, reason string) { o.m.Topics.ByName(topic).Reject(reason) }
 func (o ingressObserver) Dropped(_ string, records int) {
-	o.m.Errors.WithLabelValues("ingress", "topic_gone").Add(float64(records))
+	o.m.Broker.Errors.WithLabelValues("ingress", "topic_gone").Add(float64(records))
 }
-func (o ingressObserver) Failed() { o.m.Errors.WithLabelValues("ingress", "wal").Inc() }
+func (o ingressObserver) Failed() { o.m.Broker.Errors.WithLabelValues("ingress", "wal").Inc() }
 
-type queueObserver struct{ m *metrics.Broker }
-
-func (o queueObserver) Consumed(_ string, _, records, bytes int) {
-	o.m.Consumed.Add(float64(records))
-	o.m.BytesConsumed.Add(float64(bytes))
+// countedCommits counts what the ingress has put into partitions.
+type countedCommits struct {
+	ingress.Committer
+	topics *metrics.Topics
 }
-func (o queueObserver) Extended(string) { o.m.Extended.Inc() }
-func (o queueObserver) Nacked(string)   { o.m.Nacked.Inc() }
-func (o queueObserver) Dropped(_ string, _ int, records int64) {
-	o.m.ConsumerDropped.Add(float64(records))
-}
-func (o queueObserver) Failed(string, int) { o.m.Errors.WithLabelValues("queue", "frontier").Inc() }
 
-type fanoutObserver struct{ m *metrics.Fanout }
+func (c countedCommits) Commit(ctx context.Context, topicID string, p int, recs []partition.Record) error {
+	if err := c.Committer.Commit(ctx, topicID, p, recs); err != nil {
+		return err
+	}
+	bytes := 0
+	for i := range recs {
+		bytes += len(recs[i].Payload)
+	}
+	of := c.topics.ByID(topicID).Partition(p)
+	of.Produced.Add(int64(len(recs)))
+	of.ProducedBytes.Add(int64(bytes))
+	return nil
+}
+
+type partitionObserver struct {
+	m *metrics.Set
+	place
+}
+
+func (o partitionObserver) Flushed(bytes int, took time.Duration) {
+	of := o.m.Topics.ByID(o.topicID).Partition(o.partition)
+	of.FlushedBytes.Add(int64(bytes))
+	of.Flushes.Observe(took)
+}
+func (o partitionObserver) Expired(records, bytes int64) {
+	of := o.m.Topics.ByID(o.topicID).Partition(o.partition)
+	of.Expired.Add(records)
+	of.ExpiredBytes.Add(bytes)
+}
+func (o partitionObserver) Rested() { o.m.Storage.Evicted.Inc() }
+
+type queueObserver struct{ m *metrics.Set }
+
+func (o queueObserver) Consumed(topic string, p, records, bytes int) {
+	of := o.m.Topics.ByName(topic).Partition(p)
+	of.Consumed.Add(int64(records))
+	of.ConsumedBytes.Add(int64(bytes))
+}
+func (o queueObserver) Extended(topic string) { o.m.Topics.ByName(topic).Extended.Add(1) }
+func (o queueObserver) Nacked(topic string)   { o.m.Topics.ByName(topic).Nacked.Add(1) }
+func (o queueObserver) Dropped(topicID string, p int, records int64) {
+	o.m.Topics.ByID(topicID).Partition(p).Dropped.Add(records)
+}
+func (o queueObserver) Failed(string, int) {
+	o.m.Broker.Errors.WithLabelValues("queue", "frontier").Inc()
+}
+
+type fanoutObserver struct{ m *metrics.Set }
 
 func (o fanoutObserver) Shipped(parent, child string, _, records int, bytes int64) {
-	o.m.Committed.WithLabelValues(parent, child).Add(float64(records))
-	o.m.BatchRecords.Observe(float64(records))
-	o.m.BatchBytes.Observe(float64(bytes))
+	o.m.Topics.Child(parent, child).Committed.Add(float64(records))
+	o.m.Fanout.BatchRecords.Observe(float64(records))
+	o.m.Fanout.BatchBytes.Observe(float64(bytes))
 }
 func (o fanoutObserver) Dropped(parent, child string, _ int, records int64) {
-	o.m.Dropped.WithLabelValues(parent, child).Add(float64(records))
+	o.m.Topics.Child(parent, child).Dropped.Add(float64(records))
 }
 func (o fanoutObserver) Reread(parent, child string, _ int) {
-	o.m.Rereads.WithLabelValues(parent, child).Inc()
+	o.m.Topics.Child(parent, child).Rereads.Inc()
 }
 
+// senderObserver and vaultObserver reach the series of a remote through health alone, which knows whether it is still there.
 type senderObserver struct {
-	m      *metrics.Remote
-	link   *metrics.Fanout
 	health *remoteHealth
+	topics *metrics.Topics
+	held   prometheus.Gauge
 }
 
 func (o senderObserver) Request(remote, code string, took time.Duration, bodyBytes, wireBytes int) {
 	o.health.answered(remote, code)
-	o.m.Requests.WithLabelValues(remote, code).Inc()
-	o.m.RequestSeconds.WithLabelValues(remote).Observe(took.Seconds())
-	o.m.BodyBytes.WithLabelValues(remote).Add(float64(bodyBytes))
-	o.m.WireBytes.WithLabelValues(remote).Add(float64(wireBytes))
+	o.health.show(remote, func(m *metrics.Remote) {
+		m.Requests.WithLabelValues(remote, code).Inc()
+		m.RequestSeconds.WithLabelValues(remote).Observe(took.Seconds())
+		m.BodyBytes.WithLabelValues(remote).Add(float64(bodyBytes))
+		m.WireBytes.WithLabelValues(remote).Add(float64(wireBytes))
+	})
 }
 func (o senderObserver) Error(remote, class string) {
 	o.health.failed(remote, class)
-	o.m.Errors.WithLabelValues(remote, class).Inc()
+	o.health.show(remote, func(m *metrics.Remote) { m.Errors.WithLabelValues(remote, class).Inc() })
 }
-func (o senderObserver) Resent(remote string, records int) {
-	o.m.Resent.WithLabelValues(remote).Add(float64(records))
-}
+func (o senderObserver) Resent(remote string, records int) { o.health.resend(remote, records) }
 func (o senderObserver) GateBackoff(remote string, wait time.Duration) {
-	o.health.show(remote, func() { o.m.GateBackoff.WithLabelValues(remote).Set(wait.Seconds()) })
+	o.health.show(remote, func(m *metrics.Remote) { m.GateBackoff.WithLabelValues(remote).Set(wait.Seconds()) })
 }
 func (o senderObserver) SlotWait(remote string, wait time.Duration) {
-	o.m.InflightWait.WithLabelValues(remote).Observe(wait.Seconds())
+	o.health.show(remote, func(m *metrics.Remote) { m.InflightWait.WithLabelValues(remote).Observe(wait.Seconds()) })
 }
 func (o senderObserver) ChunkLimit(remote string, bytes int) {
-	o.health.show(remote, func() { o.m.ChunkLimit.WithLabelValues(remote).Set(float64(bytes)) })
+	o.health.show(remote, func(m *metrics.Remote) { m.ChunkLimit.WithLabelValues(remote).Set(float64(bytes)) })
 }
 
-// State is read from the runner when it is scraped.
+// State is read from the runner.
 func (senderObserver) State(string, string, int, wire.LinkState) {}
 
 func (o senderObserver) Skipped(parent, child string, records int) {
-	o.link.Skipped.WithLabelValues(parent, child).Add(float64(records))
+	o.topics.Child(parent, child).Skipped.Add(float64(records))
 }
 func (o senderObserver) CheckFailed(parent, child string) {
-	o.link.CheckFailures.WithLabelValues(parent, child).Inc()
+	o.topics.Child(parent, child).CheckFailures.Inc()
 }
-func (o senderObserver) Held(bytes int64) { o.m.HeldBytes.Set(float64(bytes)) }
+func (o senderObserver) Held(bytes int64) { o.held.Set(float64(bytes)) }
 
-type vaultObserver struct {
-	m      *metrics.Remote
-	health *remoteHealth
-}
+type vaultObserver struct{ health *remoteHealth }
 
 func (o vaultObserver) Decrypted(remote string) {
-	o.m.CredentialDecrypts.WithLabelValues(remote).Inc()
+	o.health.meet(remote)
+	o.health.show(remote, func(m *metrics.Remote) { m.CredentialDecrypts.WithLabelValues(remote).Inc() })
 }
 func (o vaultObserver) Credential(remote, state string) {
 	o.health.meet(remote)
-	o.m.CredentialState.DeletePartialMatch(prometheus.Labels{"remote": remote})
-	o.m.CredentialState.WithLabelValues(remote, state).Set(1)
+	o.health.show(remote, func(m *metrics.Remote) {
+		m.CredentialState.DeletePartialMatch(prometheus.Labels{"remote": remote})
+		m.CredentialState.WithLabelValues(remote, state).Set(1)
+	})
 }
 func (o vaultObserver) Dialed(remote string, took time.Duration, refused string) {
-	if refused != "" {
-		o.m.DestinationRefused.WithLabelValues(remote, refused).Inc()
-		return
-	}
-	o.health.show(remote, func() { o.m.RTT.WithLabelValues(remote).Set(took.Seconds()) })
-}
-func (o vaultObserver) Forgotten(remote string) {
-	o.health.forget(remote, func() {
-		o.m.RTT.DeleteLabelValues(remote)
-		o.m.CredentialState.DeletePartialMatch(prometheus.Labels{"remote": remote})
-		o.m.GateBackoff.DeleteLabelValues(remote)
-		o.m.ChunkLimit.DeleteLabelValues(remote)
+	o.health.show(remote, func(m *metrics.Remote) {
+		if refused != "" {
+			m.DestinationRefused.WithLabelValues(remote, refused).Inc()
+		} else {
+			m.RTT.WithLabelValues(remote).Set(took.Seconds())
+		}
 	})
+}
+func (o vaultObserver) Forgotten(remote string) { o.health.forget(remote) }
+
+// called counts a call of another node.
+func (s *site) called(op string, took time.Duration, err error) {
+	outcome := "error"
+	switch _, refused := errors.AsType[*wire.Problem](err); {
+	case err == nil:
+		outcome = "ok"
+	case refused:
+		outcome = "refused"
+	case errors.Is(err, peer.ErrUnreachable):
+		outcome = "unreachable"
+	}
+	s.metrics.Calls.Called(op, outcome, took)
 }
 
 // timedConsumer counts how long consumes wait and with what they end.
 type timedConsumer struct {
 	*ask.Consumer
-	m *metrics.Broker
+	topics *metrics.Topics
 }
 
 // Consume is the consumer's.
-func (q timedConsumer) Consume(ctx context.Context, topic string, partition *int, limit int, wait time.Duration) ([]wire.Delivery, error) {
-	begun := time.Now()
-	out, err := q.Consumer.Consume(ctx, topic, partition, limit, wait)
-	outcome := "records"
+func (q timedConsumer) Consume(ctx context.Context, topic string, p *int, limit int, wait time.Duration) ([]wire.Delivery, error) {
+	of, begun := q.topics.ByName(topic), time.Now()
+	out, err := q.Consumer.Consume(ctx, topic, p, limit, wait)
+	outcome := metrics.NoWait
 	switch {
+	case len(out) > 0:
+		outcome = metrics.Hit
+	case ctx.Err() != nil:
+		outcome = metrics.Cancelled
 	case err != nil:
-		outcome = "error"
-	case len(out) == 0:
-		outcome = "empty"
-		q.m.ConsumeEmpty.Inc()
+		outcome = metrics.Failed
+	case wait > 0:
+		outcome = metrics.Timeout
 	}
-	q.m.ConsumeWait.WithLabelValues(topic, outcome).Observe(time.Since(begun).Seconds())
+	if outcome == metrics.NoWait || outcome == metrics.Timeout {
+		of.Empty.Add(1)
+	}
+	of.Consumes[outcome].Observe(time.Since(begun))
 	return out, err
 }

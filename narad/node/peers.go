@@ -33,7 +33,7 @@ func (m *member) peers() iter.Seq2[string, string] {
 // openPeers makes Raft's transport and the client of the node RPC, and asks the peers whether this node may start.
 func (m *member) openPeers(ctx context.Context, o *meta.Options, folder meta.Folder) error {
 	c := m.cfg.Cluster
-	secure, err := raftTLS(&c)
+	secure, err := raftTLS(&c, m.metrics.Raft.CertNotAfter)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (m *member) openPeers(ctx context.Context, o *meta.Options, folder meta.Fol
 			m.addr = addr
 		}
 	}
-	m.client = peer.NewClient(peer.ClientOptions{Secret: m.o.Secrets.ClusterSecret, Cluster: m.clusterOf(folder), Dial: m.dial})
+	m.client = peer.NewClient(peer.ClientOptions{Secret: m.o.Secrets.ClusterSecret, Cluster: m.clusterOf(folder), Dial: m.dial, Observe: m.called})
 	m.closes("the client of the node RPC", func() error {
 		m.client.Close()
 		return nil

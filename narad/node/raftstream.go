@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
@@ -11,14 +12,15 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"narad.example/narad/config"
 )
 
 var errNoCertificate = errors.New("the file holds no usable certificate")
 
-// raftTLS is mutual TLS 1.3 from the cluster.tls_* files, nil when Raft goes in plaintext.
-func raftTLS(c *config.Cluster) (*tls.Config, error) {
+// raftTLS is mutual TLS 1.3 from the cluster.tls_* files, nil when Raft goes in plaintext. notAfter is told when the certificates end.
+func raftTLS(c *config.Cluster, notAfter *prometheus.GaugeVec) (*tls.Config, error) {
 	if c.TLSCertFile == "" {
 		return nil, nil
 	}
@@ -26,18 +28,30 @@ func raftTLS(c *config.Cluster) (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("setting cluster.tls_cert_file: %w", err)
 	}
-	pem, err := os.ReadFile(c.TLSCAFile)
+	authorities, err := os.ReadFile(c.TLSCAFile)
 	if err != nil {
 		return nil, fmt.Errorf("setting cluster.tls_ca_file: %w", err)
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(pem) {
+	if !pool.AppendCertsFromPEM(authorities) {
 		return nil, fmt.Errorf("setting cluster.tls_ca_file: %w", errNoCertificate)
 	}
+	notAfter.WithLabelValues("leaf").Set(float64(cert.Leaf.NotAfter.Unix()))
+	notAfter.WithLabelValues("ca").Set(float64(firstEnd(authorities).Unix()))
 	return &tls.Config{
 		Certificates: []tls.Certificate{cert}, RootCAs: pool, ClientCAs: pool,
 		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS13,
 	}, nil
+}
+
+// firstEnd is when the first certificate of a PEM file ends.
+func firstEnd(file []byte) (end time.Time) {
+	for block, rest := pem.Decode(file); block != nil; block, rest = pem.Decode(rest) {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil && (end.IsZero() || c.NotAfter.Before(end)) {
+			end = c.NotAfter
+		}
+	}
+	return end
 }
 
 // stream is Raft's transport over the node's network.

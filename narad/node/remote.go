@@ -38,11 +38,11 @@ func (r *remotePlane) open(context.Context) error {
 	if err := r.mayHold(); err != nil {
 		return err
 	}
-	r.health = newRemoteHealth(r.wall)
+	r.health = newRemoteHealth(r.wall, r.metrics)
 	security := r.cfg.Security
 	r.vault = vault.New(vault.Options{
 		State: r.meta.State, Keys: r.keys, Guard: r.guard, Dial: r.o.Network.Dial, Now: r.o.Now, Logger: r.log,
-		Secure: func() bool { return security.Enabled && !security.AllowLegacyClusterAuth }, Observer: vaultObserver{&r.metrics.Remote, r.health},
+		Secure: func() bool { return security.Enabled && !security.AllowLegacyClusterAuth }, Observer: vaultObserver{r.health},
 	})
 	if !r.single() && r.cfg.Cluster.TLSCertFile == "" {
 		r.loops.run("plaintext watch", r.watchPlaintext)
@@ -55,7 +55,7 @@ func (r *remotePlane) open(context.Context) error {
 		source = rand.New(rand.NewPCG(r.o.Seed, 0x5e4de4))
 	}
 	r.senders = sender.New(sender.Options{
-		Remotes: remotes{r.vault}, Logger: r.log, Observer: senderObserver{&r.metrics.Remote, &r.metrics.Fanout, r.health}, Rand: source,
+		Remotes: remotes{r.vault}, Logger: r.log, Observer: senderObserver{r.health, r.metrics.Topics, r.metrics.Remote.HeldBytes}, Rand: source,
 		MaxHeld: r.cfg.Remotes.MaxHeldBytes, Now: r.o.Now,
 	})
 	return nil

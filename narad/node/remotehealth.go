@@ -4,18 +4,22 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"narad.example/narad/metrics"
 )
 
 // remoteHealth remembers how requests to each remote went from this node: when one was last answered well, and of which class the newest
 // trouble is, until a good answer ends it (link.Health). What a good answer still lacked, such as Narad's shape, is a trouble of its own.
 //
 // It knows the remotes that there are. Requests and cursors end after their remote was deleted, and what they tell then is dropped, so that no
-// gauge of it comes back for good.
+// series of it comes back for good.
 type remoteHealth struct {
-	now func() time.Time
+	now    func() time.Time
+	series *metrics.Set
 
-	mu      sync.Mutex // guards remotes, and the gauges of each
+	mu      sync.Mutex // guards what follows, and the series of each remote
 	remotes map[string]remoteFare
+	resent  map[string]int // records by name; it outlasts a remote, since the links send them again to the next one of that name
 }
 
 type remoteFare struct {
@@ -23,8 +27,8 @@ type remoteFare struct {
 	trouble string // a class, empty when clean
 }
 
-func newRemoteHealth(now func() time.Time) *remoteHealth {
-	return &remoteHealth{now: now, remotes: map[string]remoteFare{}}
+func newRemoteHealth(now func() time.Time, series *metrics.Set) *remoteHealth {
+	return &remoteHealth{now: now, series: series, remotes: map[string]remoteFare{}, resent: map[string]int{}}
 }
 
 // Remote tells how a remote fared: the zero time for never, an empty class when clean.
@@ -41,6 +45,17 @@ func (h *remoteHealth) meet(remote string) {
 	defer h.mu.Unlock()
 	if _, ok := h.remotes[remote]; !ok {
 		h.remotes[remote] = remoteFare{}
+		h.series.Remote.Resent.WithLabelValues(remote).Add(float64(h.resent[remote]))
+	}
+}
+
+// resend counts the records of a request that failed and may have landed.
+func (h *remoteHealth) resend(remote string, records int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.resent[remote] += records
+	if _, ok := h.remotes[remote]; ok {
+		h.series.Remote.Resent.WithLabelValues(remote).Add(float64(records))
 	}
 }
 
@@ -55,9 +70,9 @@ func (h *remoteHealth) failed(remote, class string) {
 	h.change(remote, func(f *remoteFare) { f.trouble = class })
 }
 
-// show sets gauges of a remote, unless it is gone.
-func (h *remoteHealth) show(remote string, set func()) {
-	h.change(remote, func(*remoteFare) { set() })
+// show sets series of a remote, unless it is gone.
+func (h *remoteHealth) show(remote string, set func(*metrics.Remote)) {
+	h.change(remote, func(*remoteFare) { set(&h.series.Remote) })
 }
 
 func (h *remoteHealth) change(remote string, do func(f *remoteFare)) {
@@ -71,10 +86,10 @@ func (h *remoteHealth) change(remote string, do func(f *remoteFare)) {
 	h.remotes[remote] = f
 }
 
-// forget takes a remote that is gone out, and its gauges with it.
-func (h *remoteHealth) forget(remote string, drop func()) {
+// forget takes a remote that is gone out, and its series with it.
+func (h *remoteHealth) forget(remote string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	delete(h.remotes, remote)
-	drop()
+	h.series.ForgetRemote(remote)
 }

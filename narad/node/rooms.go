@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strconv"
 	"time"
 
 	"golang.org/x/crypto/bcrypt"
@@ -97,6 +96,7 @@ func (s *site) checkMetadata() error {
 
 // openPartitions builds what this node owns: partitions, consumer state, and what moves partitions from and to it.
 func (n *Node) openPartitions(context.Context) error {
+	n.metrics.Follow(n.id, catalog{n.meta.State})
 	codec := partition.NewCodec()
 	if n.cfg.Storage.Codec == config.CodecZstd {
 		codec = partition.NewZstd(n.cfg.Storage.CompressionLevel)
@@ -108,16 +108,16 @@ func (n *Node) openPartitions(context.Context) error {
 				slog.String("file", path), slog.Int64("offset", at), slog.Int64("bytes", bytes))
 		},
 		OnSync: func(topicID string, p int, d time.Duration) {
-			if t, ok := n.meta.TopicByID(topicID); ok {
-				n.metrics.Broker.FsyncSeconds.WithLabelValues(t.Name, strconv.Itoa(p)).Observe(d.Seconds())
-			}
+			n.metrics.Topics.ByID(topicID).Partition(p).Fsyncs.Observe(d)
 		},
+		Observe: func(topicID string, p int) partition.Observer { return partitionObserver{n.metrics, place{topicID, p}} },
 	})
 	n.closes("the partitions", store.Close)
 	n.owned = &owned{site: n.site, store: store}
 	queues := queue.NewManager(queue.Options{
 		CommitInterval: time.Duration(n.cfg.Storage.ConsumerOffsetCommitIntervalMS) * time.Millisecond,
-		Topics:         n.owned, Store: store, FS: n.o.FS, Logger: n.log, Metrics: queueObserver{&n.metrics.Broker},
+		Topics:         n.owned, Store: store, FS: n.o.FS, Logger: n.log, Metrics: queueObserver{n.metrics},
+		OnDamage: n.metrics.Broker.Errors.WithLabelValues("queue", "damaged").Inc,
 	})
 	n.closes("the consumer state", queues.Close)
 	moves := move.New(move.Options{
@@ -156,8 +156,8 @@ func (n *Node) openFlow(context.Context) error {
 	owners := &ask.Committer{Nodes: n.nodes, Life: meta.NewID(), Knows: n.status.current.Load}
 	in, err := ingress.Open(ingress.Options{
 		FS: n.o.FS, Dir: filepath.Join(n.cfg.Storage.DataDir, "ingress"), SegmentBytes: n.cfg.Storage.SegmentBytes, Now: n.o.Now,
-		Preallocate: n.cfg.Storage.IngressWALPrealloc, State: n.meta.State, Commit: owners, Gone: n, Reroute: owners, Logger: n.log,
-		Validate: n.validate, Observer: ingressObserver{&n.metrics.Broker},
+		Preallocate: n.cfg.Storage.IngressWALPrealloc, State: n.meta.State, Gone: n, Reroute: owners, Logger: n.log,
+		Validate: n.validate, Observer: ingressObserver{n.metrics}, Commit: countedCommits{owners, n.metrics.Topics},
 	})
 	if err != nil {
 		return fmt.Errorf("opening the ingress WAL: %w", err)
@@ -169,13 +169,13 @@ func (n *Node) openFlow(context.Context) error {
 	f := n.cfg.Fanout
 	n.here.Runner = fanout.NewRunner(fanout.RunnerOptions{
 		Meta: n.meta.State, NodeID: n.id, Store: n.owned.store, FS: n.o.FS, Commit: &ask.Committer{Nodes: n.nodes}, OpenRemote: n.remote.openLink,
-		Confirm: n, Frontier: n.owned.frontier, Now: n.o.Now, Logger: n.log, Observer: fanoutObserver{&n.metrics.Fanout},
+		Confirm: n, Frontier: n.owned.frontier, Now: n.o.Now, Logger: n.log, Observer: fanoutObserver{n.metrics},
 		MaxRecords: f.MaxBatchRecords, MaxBytes: f.MaxBatchBytes, Linger: time.Duration(f.LingerMS) * time.Millisecond,
 	})
 	n.loops.run("cursors", n.here.Runner.Run)
 	n.loops.run("moves", n.here.Moves.Run)
 	n.loops.run("deleted topics", n.upkeep.sweep)
-	n.gauges()
+	n.showGauges()
 	return nil
 }
 

@@ -7,9 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/pprof"
-	"strconv"
 	"sync/atomic"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"narad.example/narad/api"
 	"narad.example/narad/ask"
@@ -35,7 +36,7 @@ func (n *Node) serve(context.Context) error {
 	server := api.New(api.Options{
 		Control: n.control, Users: n.users, Topics: n.topics, Listing: n.nodes, Links: links, Remotes: links,
 		Moves: &cluster.Moves{Meta: n.meta, Dead: n.member.dead}, Members: ask.Members{Nodes: n.nodes, Log: n.log},
-		Producer: n.here.Ingress, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, &n.metrics.Broker},
+		Producer: n.here.Ingress, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, n.metrics.Topics},
 		Health: n, Audit: audit.New(n.log), Logger: n.log, Older: n.o.Older,
 		Limits: api.Limits{
 			BatchBytesInFlight: h.MaxBatchBodyBytesInFlight, ConsumesPerIdentity: h.MaxConsumeInFlightPerUser,
@@ -43,11 +44,7 @@ func (n *Node) serve(context.Context) error {
 			ConsumeWait:         time.Duration(h.MaxConsumeWait), HeaderBytes: h.MaxHeaderBytes,
 		},
 		Metrics: n.metrics.Handler(), MetricsAccess: access,
-		Observe: func(route, method string, status int, d time.Duration) {
-			n.metrics.Broker.HTTPRequests.WithLabelValues(route, method, strconv.Itoa(status)).Inc()
-			n.metrics.Broker.HTTPSeconds.WithLabelValues(route, method).Observe(d.Seconds())
-		},
-		Starting:      func() bool { return !n.status.current.Load() }, // a leader that is lost later closes nothing
+		Observe: n.metrics.Calls.Answered, Traffic: n.metrics.Calls.Traffic,
 		BudgetRefused: n.metrics.Broker.BudgetRefused.Inc,
 	})
 	if h.MetricsAddr != "" {
@@ -65,7 +62,7 @@ func (n *Node) serve(context.Context) error {
 	} else {
 		n.loops.run("first look", n.firstLook)
 	}
-	addr, err := n.front.listen("http.addr", h.Addr, server, n.front.certs.config())
+	addr, err := n.front.listen("http.addr", h.Addr, promhttp.InstrumentHandlerInFlight(n.metrics.Broker.HTTPInFlight, server), n.front.certs.config())
 	if err != nil {
 		return err
 	}

@@ -25,10 +25,12 @@ type upkeep struct {
 
 // retain deletes segments that are older than their topic's retention, once a minute: time alone makes them old, so no watch
 // could tell. After a minute in which the wall clock was set forward it waits a little: a clock that is wrong for a moment must not cost records.
+// Partitions at rest have their turn every storage.cold_retention_walk_ms.
 func (u *upkeep) retain(ctx context.Context) error {
 	tick := time.NewTicker(retentionEvery)
 	defer tick.Stop()
-	for {
+	coldEvery := (u.cfg.Storage.ColdRetentionWalkMS + retentionEvery.Milliseconds() - 1) / retentionEvery.Milliseconds() // rounds
+	for round := int64(1); ; round++ {
 		wall, began := u.wall().Round(0), time.Now()
 		select {
 		case <-ctx.Done():
@@ -44,16 +46,20 @@ func (u *upkeep) retain(ctx context.Context) error {
 		}
 		for t, p := range u.owned.all() {
 			if t.RetentionMS > 0 {
-				u.retainOne(t, p)
+				u.retainOne(t, p, coldEvery > 0 && round%coldEvery == 0)
 			}
 		}
 	}
 }
 
-func (u *upkeep) retainOne(t *meta.Topic, p int) {
+func (u *upkeep) retainOne(t *meta.Topic, p int, coldToo bool) {
 	part, err := u.owned.open(t, p)
-	if err == nil {
-		_, err = part.Retain(time.Duration(t.RetentionMS) * time.Millisecond)
+	if cold := err == nil && part.Resting(); err == nil && (coldToo || !cold) {
+		var dropped int64
+		dropped, err = part.Retain(time.Duration(t.RetentionMS) * time.Millisecond)
+		if cold && dropped > 0 {
+			u.metrics.Storage.ColdSwept.Inc()
+		}
 	}
 	if err != nil {
 		u.metrics.Broker.Errors.WithLabelValues("retention", "segment").Inc()
