@@ -1,6 +1,9 @@
 package api
 
 import (
+	"cmp"
+	"encoding/json"
+	"errors"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -8,7 +11,40 @@ import (
 	"narad.example/narad/wire"
 )
 
-func listMoves(c *call) (answer, error) { return okWith(c.s.o.Moves.Moves(c.ctx())) }
+func listMoves(c *call) (answer, error) {
+	detail, err := c.flag("detail", false)
+	if err != nil {
+		return answer{}, err
+	}
+	all, err := c.s.o.Moves.Moves(c.ctx())
+	if err != nil || !detail || len(all.Moves) == 0 {
+		return okWith(all, err)
+	}
+	members, err := c.s.o.Members.Members(c.ctx(), true)
+	for i := range all.Moves {
+		mv := &all.Moves[i]
+		mv.Worker, mv.WorkerError = workerOf(mv, members.Members)
+	}
+	return okWith(all, err)
+}
+
+// workerOf finds what the target of a move says of it, or why it says nothing.
+func workerOf(mv *wire.Move, members []wire.Member) (worker *wire.MoveWorker, missing string) {
+	for _, m := range members {
+		if m.ID != mv.To {
+			continue
+		}
+		if missing = m.StatusError; m.NodeStatus == nil {
+			break
+		}
+		for _, w := range m.NodeStatus.Moves {
+			if w.Topic == mv.Topic && w.Partition == mv.Partition {
+				return &w, ""
+			}
+		}
+	}
+	return nil, cmp.Or(missing, "node "+mv.To+" has not begun the move yet, or has just ended it")
+}
 
 func abortMove(c *call) (answer, error) {
 	p, err := strconv.Atoi(c.r.PathValue("partition"))
@@ -37,7 +73,20 @@ func decommission(c *call) (answer, error) {
 		c.extra = append(c.extra, slog.Bool("dry_run", true))
 		return okWith(c.s.o.Members.Plan(c.ctx(), id))
 	}
-	return noContent(c.s.o.Members.Decommission(c.ctx(), id))
+	return noContent(withMessages(c.s.o.Members.Decommission(c.ctx(), id)))
+}
+
+// withMessages spells out the reasons of a refusal. Between nodes they travel as codes, and come back as a list of anything.
+func withMessages(refusal error) error {
+	var p *wire.Problem
+	if !errors.As(refusal, &p) {
+		return refusal
+	}
+	var codes []string
+	if raw, err := json.Marshal(p.Fields["reasons"]); err == nil && json.Unmarshal(raw, &codes) == nil && len(codes) > 0 {
+		return p.With("reasons", wire.Reasons(codes))
+	}
+	return refusal
 }
 
 func cancelDecommission(c *call) (answer, error) {

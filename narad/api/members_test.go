@@ -45,14 +45,15 @@ func TestMemberRoutes(t *testing.T) {
 	}
 	check(t, []row{
 		{do("", "GET", ""), 200, `{"members":[{"id":"n1","addr":"","status":"alive","draining":false,"owned_partitions":0,"outbound_moves":0,"voter":true,` +
-			`"leader":false,"heartbeat_age_seconds":null,"decommission_blocked":[{"code":"backlog","message":"7 wait"}]}]}`, "", ""},
+			`"leader":false,"decommission_blocked":[{"code":"backlog","message":"7 wait"}]}]}`, "", ""},
 		{do("", "GET", "?detail=true"), 200, `"partitions":[{"topic":"orders","partitions":[0,2]}]`, "", ""},
 		{do("", "GET", "?detail=yes"), 400, "detail must be true or false", "", ""},
 		{do("writer", "GET", ""), 403, "admin only", "", ""},
 		{do("", "POST", "/n2/decommission"), 204, "", "drain n2", "cluster.decommission n2: ok"},
-		{do("", "POST", "/n3/decommission"), 409, `"reasons":["no_receivers"]`, "", "cluster.decommission n3: rejected"},
+		{do("", "POST", "/n3/decommission"), 409, `"reasons":[{"code":"no_receivers","message":"no other live`, "", "cluster.decommission n3: rejected"},
 		{do("", "POST", "/n2/decommission?dry_run=true"), 200,
-			`{"member":"n2","would_decommission":false,"reasons":["owner_dead"],"voter":false,"owned_partitions":2,"inbound_moves":0}`, "", "cluster.decommission n2: ok"},
+			`{"member":"n2","would_decommission":false,"voter":false,"owned_partitions":2,"inbound_moves":0,"reasons":[{"code":"owner_dead","message":"it is dead`,
+			"", "cluster.decommission n2: ok"},
 		{do("", "POST", "/n2/decommission?dry_run=1"), 400, "dry_run", "", "cluster.decommission n2: rejected"},
 		{do("writer", "POST", "/n2/decommission"), 403, "admin only", "", "cluster.decommission n2: denied"},
 		{do("", "DELETE", "/n2/decommission"), 204, "", "stay n2", "cluster.decommission.cancel n2: ok"},

@@ -60,6 +60,7 @@ var (
 	opIngressBacklog = op[backlogAsk, backlogAnswer]{"IngressBacklog", (*Here).backlog}
 	opDraining       = op[drainingAsk, backlogAnswer]{"Draining", (*Here).leftHere}
 	opMembership     = op[membershipAsk, membershipAnswer]{"Membership", (*Here).membership}
+	opNodeStatus     = op[struct{}, *wire.NodeStatus]{"NodeStatus", (*Here).nodeStatus}
 	opRemoteStatus   = op[struct{}, holdingsAnswer]{"RemoteStatus", (*Here).holdings}
 	opRemoteCheck    = op[checkQuestion, checkAnswer]{"RemoteCheck", (*Here).check}
 )
@@ -88,6 +89,7 @@ func (h *Here) Handle(s *peer.Server, older bool) {
 	s.Handle(link.OpRemoteWrite, h.remoteWrite)
 	opCursorStats.handle(s, h)
 	opIngressBacklog.handle(s, h)
+	opNodeStatus.handle(s, h)
 	opRemoteStatus.handle(s, h)
 	opRemoteCheck.handle(s, h)
 }

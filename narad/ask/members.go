@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
+	"sync"
 	"time"
 
 	"narad.example/narad/meta"
@@ -30,11 +32,14 @@ type membershipAsk struct {
 	Detail bool   `json:"detail,omitempty"`
 }
 
+// plan travels with its reasons as bare codes, which every release reads.
+type plan wire.Decommission
+
 type membershipAnswer struct {
-	Members   wire.Members      `json:"members,omitzero"`
-	Plan      wire.Decommission `json:"plan,omitzero"`
-	Forgotten wire.Forgotten    `json:"forgotten,omitzero"`
-	NotLeader bool              `json:"not_leader,omitempty"` // the node that was asked does not lead; nothing was done
+	Members   wire.Members   `json:"members,omitzero"`
+	Plan      plan           `json:"plan,omitzero"`
+	Forgotten wire.Forgotten `json:"forgotten,omitzero"`
+	NotLeader bool           `json:"not_leader,omitempty"` // the node that was asked does not lead; nothing was done
 }
 
 // membership answers on the leader.
@@ -46,7 +51,9 @@ func (h *Here) membership(ctx context.Context, q membershipAsk) (a membershipAns
 	case askMembers:
 		a.Members = h.Members.Members(q.Detail)
 	case askPlan:
-		a.Plan, err = h.Members.Plan(q.ID)
+		var d wire.Decommission
+		d, err = h.Members.Plan(q.ID)
+		a.Plan = plan(d)
 	case askDecommission:
 		err = h.Members.Decommission(ctx, q.ID)
 	case askCancel:
@@ -115,20 +122,67 @@ func leaderAway(err error, reads bool) error {
 	return wire.Refuse(wire.Unavailable, "the outcome is unknown: the change may still be applied")
 }
 
-// Members asks the leader; without one it shows what this node knows, and no ages.
+// listingWait leaves a listing of the members the time to be out within two seconds.
+const listingWait = 1800 * time.Millisecond
+
+// Members asks the leader; without one it shows what this node knows, and no ages. For detail it asks every member meanwhile.
 func (m Members) Members(ctx context.Context, detail bool) (wire.Members, error) {
+	ctx, cancel := context.WithTimeout(ctx, listingWait)
+	defer cancel()
+	var statuses map[string]*wire.NodeStatus
+	var failed map[string]error
+	var asked sync.WaitGroup
+	if detail {
+		asked.Go(func() {
+			statuses, failed = opNodeStatus.askEach(ctx, m.Nodes, same(m.Nodes.everybody(), struct{}{}), listingWait)
+		})
+	}
 	a, err := m.ask(ctx, membershipAsk{What: askMembers, Detail: detail})
 	if err != nil {
 		m.Log.Debug("the leader was not asked for the members; this node shows what it knows", slog.Any("cause", err))
-		return m.Nodes.Members.Members(detail), nil
+		a.Members = m.Nodes.Members.Members(detail)
+	}
+	asked.Wait()
+	for i := range a.Members.Members {
+		v := &a.Members.Members[i]
+		if age := v.HeartbeatAgeSeconds; age != nil {
+			*age = math.Floor(*age)
+		}
+		if v.NodeStatus = statuses[v.ID]; detail && v.NodeStatus == nil {
+			v.StatusError = noStatus(v.ID, failed[v.ID])
+		}
 	}
 	return a.Members, nil
+}
+
+// noStatus says why a node gave no status.
+func noStatus(node string, err error) string {
+	var said *wire.Problem
+	switch {
+	case errors.As(err, &said):
+		return "node " + node + ": " + said.Text
+	case errors.Is(err, peer.ErrUnknownOp):
+		return "node " + node + " runs a release that reports no status"
+	}
+	return "node " + node + " does not answer"
+}
+
+func (h *Here) nodeStatus(context.Context, struct{}) (*wire.NodeStatus, error) {
+	aside, err := h.Moves.Quarantine()
+	if err != nil {
+		return nil, wire.Refuse(wire.Internal, "the data folder cannot be listed: %v", err)
+	}
+	record, _ := h.Meta.Member(h.ID)
+	return &wire.NodeStatus{
+		Node: h.ID, Draining: record.Draining(), ProduceInFlight: h.Ingress.InFlight(), DispatchBacklog: h.Ingress.BacklogTotal(),
+		Quarantine: aside, Moves: h.Moves.Workers(),
+	}, nil
 }
 
 // Plan tells what a decommission would find.
 func (m Members) Plan(ctx context.Context, id string) (wire.Decommission, error) {
 	a, err := m.ask(ctx, membershipAsk{What: askPlan, ID: id})
-	return a.Plan, err
+	return wire.Decommission(a.Plan), err
 }
 
 // Decommission begins one.

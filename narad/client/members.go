@@ -7,7 +7,7 @@ import (
 	"narad.example/narad/wire"
 )
 
-// Members lists the members of the cluster; detail with the partitions of each.
+// Members lists the members of the cluster; detail with the partitions and the status of each.
 func (c *members) Members(ctx context.Context, detail bool) (wire.Members, error) {
 	var out wire.Members
 	_, err := c.do(ctx, request{method: http.MethodGet, path: v1("cluster", "members"), query: flag("detail", detail), want: ok, into: &out})
@@ -39,5 +39,12 @@ func (c *members) CancelDecommission(ctx context.Context, id string) error {
 func (c *members) Forget(ctx context.Context, id string) (wire.Forgotten, error) {
 	var out wire.Forgotten
 	_, err := c.do(ctx, request{method: http.MethodPost, path: v1("cluster", "members", id, "forget"), want: ok, into: &out})
+	return out, err
+}
+
+// MovesInDetail lists the moves with what the target of each says of its work.
+func (c *members) MovesInDetail(ctx context.Context) (wire.Moves, error) {
+	var out wire.Moves
+	_, err := c.do(ctx, request{method: http.MethodGet, path: v1("cluster", "moves"), query: flag("detail", true), want: ok, into: &out})
 	return out, err
 }

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"time"
 
 	"narad.example/narad/meta"
 	"narad.example/narad/wire"
@@ -16,8 +17,9 @@ type MovesMeta interface {
 
 // Moves shows the moves of partitions and ends them. Every error is a *wire.Problem. Who may do what is the caller's business.
 type Moves struct {
-	Meta MovesMeta
-	Dead func(member string) bool
+	Meta    MovesMeta
+	Dead    func(member string) bool
+	Current func(ctx context.Context) error // catches up with the leader; nil where the replica is never behind
 }
 
 // What blocks a move.
@@ -54,17 +56,27 @@ func (m *Moves) view(t *meta.Topic, mv meta.Move) wire.Move {
 	return v
 }
 
-// Abort ends the move of a partition; its owner keeps it. The copy goes by itself.
+// Abort ends the move of a partition; its owner keeps it. The copy goes by itself. Refused with NotFound when there is no such partition,
+// with Conflict when it does not move.
 func (m *Moves) Abort(ctx context.Context, topic string, partition int) (wire.AbortedMove, error) {
+	if m.Current != nil && m.Current(ctx) != nil {
+		return wire.AbortedMove{}, wire.Refuse(wire.Unavailable, "no leader; try again").After(time.Second)
+	}
 	t, ok := m.Meta.Topic(topic)
 	if !ok {
 		return wire.AbortedMove{}, noTopic()
 	}
+	if t.NodeOf(partition) == "" {
+		return wire.AbortedMove{}, wire.Refuse(wire.NotFound, "no such partition")
+	}
 	mv, moves := t.Move(partition)
 	if !moves {
-		return wire.AbortedMove{}, wire.Refuse(wire.NotFound, "the partition is not being moved")
+		return wire.AbortedMove{}, wire.Refuse(wire.Conflict, "the partition is not being moved")
 	}
 	_, err := m.Meta.Propose(ctx, meta.EndMove{TopicID: t.ID, Partition: partition, MoveID: mv.ID})
+	if err != nil && wire.KindOf(err) == wire.NotFound {
+		err = wire.Refuse(wire.Conflict, "the move has ended meanwhile")
+	}
 	if err != nil {
 		return wire.AbortedMove{}, err
 	}

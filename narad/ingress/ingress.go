@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"narad.example/narad/meta"
@@ -84,6 +85,8 @@ type Ingress struct {
 	backlog *backlog
 	d       *dispatcher
 
+	inFlight atomic.Int64 // calls of Produce
+
 	mu   sync.Mutex // guards next
 	next map[string]uint64
 }
@@ -160,6 +163,9 @@ func (i *Ingress) Drain(ctx context.Context) error {
 	i.backlog.refuse()
 	return i.backlog.waitEmpty(ctx)
 }
+
+// InFlight counts the produces that wait for their answer.
+func (i *Ingress) InFlight() int64 { return i.inFlight.Load() }
 
 // Decommission refuses produces, or takes them again when it was called off; what a Drain refuses stays refused. Once it has returned,
 // BacklogTotal counts every record that was and will be taken in.

@@ -29,6 +29,8 @@ const roundRobins = 4096
 //
 // A record with Partition >= 0 goes there; else a keyed one by partition.ForKey, a keyless one to the topic's next partition.
 func (i *Ingress) Produce(ctx context.Context, topic, ifTopicID string, recs []wire.NewRecord) error {
+	i.inFlight.Add(1)
+	defer i.inFlight.Add(-1)
 	if i.backlog.refusing() {
 		return drainingProblem()
 	}

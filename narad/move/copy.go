@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"narad.example/narad/partition"
+	"narad.example/narad/wire"
 )
 
 const (
@@ -32,6 +33,7 @@ func (in *incoming) copy(ctx context.Context) (records int, err error) {
 		if err = in.part.Import(ctx, &q.run); err != nil {
 			return records, in.spoilt(err)
 		}
+		in.show(func(w *wire.MoveWorker) { w.CopiedBytes, w.Blocked = w.CopiedBytes+int64(len(q.run.Frames)), "" })
 		r.free(q)
 		records += q.run.Records
 		if high := in.part.HighWatermark(); high > in.best {

@@ -20,6 +20,7 @@ import (
 	"narad.example/narad/meta"
 	"narad.example/narad/partition"
 	"narad.example/narad/vfs"
+	"narad.example/narad/wire"
 )
 
 // FreezeTTL is how long a frozen partition waits for the next word of the target.
@@ -139,6 +140,7 @@ type Moves struct {
 type job struct {
 	id     string
 	cancel context.CancelFunc
+	shown  wire.MoveWorker // empty for one that deletes
 }
 
 // New makes the moves of a node. Nothing is served before Begin.

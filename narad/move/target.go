@@ -43,7 +43,13 @@ func (m *Moves) receive(ctx context.Context, at place, id string) {
 	log := m.o.Logger.With(slog.String("topic_id", at.topicID), slog.Int("partition", at.partition))
 	defer m.release(at)
 	in := &incoming{m: m, at: at, id: id}
+	t, _ := m.o.State.TopicByID(at.topicID)
+	in.show(func(w *wire.MoveWorker) {
+		w.Topic, w.Partition, w.Source, w.Target = t.Name, at.partition, t.NodeOf(at.partition), m.o.NodeID
+		w.StartedAt, w.Phase = time.Now().UTC().Format(time.RFC3339), phaseStarting
+	})
 	for failed, wait := false, retryAfter; ctx.Err() == nil; wait = min(2*wait, maxRetry) {
+		in.show(func(w *wire.MoveWorker) { w.Attempts++ })
 		err := m.hold(ctx, at)
 		if err == nil {
 			err = in.attemptOnce(ctx)
@@ -59,6 +65,7 @@ func (m *Moves) receive(ctx context.Context, at place, id string) {
 			log.Warn("a move of a partition to this node begins again", slog.Any("error", err))
 		}
 		failed = true
+		in.show(func(w *wire.MoveWorker) { w.LastError, w.Blocked = err.Error(), blockedRetrying })
 		if in.hopeless() && in.propose(ctx, meta.EndMove{TopicID: at.topicID, Partition: at.partition, MoveID: id}) == nil {
 			log.Error("a move of a partition to this node is given up: it made no progress", slog.String("from", in.from), slog.Any("error", err))
 			return
@@ -79,7 +86,7 @@ func (in *incoming) attemptOnce(ctx context.Context) error {
 	if in.stuck.IsZero() {
 		in.stuck = time.Now()
 	}
-	in.m.o.At(ctx, Claimed)
+	in.reach(ctx, Claimed)
 	err := in.fill(ctx)
 	if errors.Is(err, errScratch) {
 		in.clean = false // deleted behind the next claim, which no flip of this attempt can pass
@@ -100,7 +107,7 @@ func (in *incoming) claim(ctx context.Context) error {
 			return errors.Join(now, err)
 		}
 	}
-	in.attempt = fresh
+	in.attempt, in.token = fresh, ""
 	return nil
 }
 
@@ -132,7 +139,7 @@ func (in *incoming) fill(ctx context.Context) error {
 			return err
 		}
 	}
-	in.m.o.At(ctx, Cleaned)
+	in.reach(ctx, Cleaned)
 	for {
 		err := in.finish(ctx)
 		void := problemClass(err) == classVoid
@@ -148,11 +155,14 @@ func (in *incoming) fill(ctx context.Context) error {
 
 // begin deletes what lies here and opens an empty draft at the source's oldest offset.
 func (in *incoming) begin(ctx context.Context) error {
-	if err := in.m.o.Store.Remove(in.at.topicID, in.at.partition); err != nil {
+	b, _, err := in.read(ctx, -1, 0, nil)
+	if err == nil && in.part != nil && in.part.HighWatermark() > b.High {
+		err = in.setAside()
+	}
+	if err != nil {
 		return err
 	}
-	b, _, err := in.read(ctx, -1, 0, nil)
-	if err != nil {
+	if err = in.m.o.Store.Remove(in.at.topicID, in.at.partition); err != nil {
 		return err
 	}
 	in.part, err = in.m.o.Store.OpenDraft(in.at.topicID, in.at.partition, b.Oldest)
@@ -169,23 +179,23 @@ func (in *incoming) finish(ctx context.Context) error {
 	if err := in.part.Settle(ctx); err != nil {
 		return in.spoilt(err)
 	}
-	in.m.o.At(ctx, Copied)
+	in.reach(ctx, Copied)
 	in.token = meta.NewID()
 	if err := in.call(ctx, OpFreeze, freezeWait, &bounds{}); err != nil {
 		return err
 	}
-	in.m.o.At(ctx, Frozen)
+	in.reach(ctx, Frozen)
 	if _, err := in.copy(ctx); err != nil {
 		return err
 	}
 	if n, err := in.copy(ctx); err != nil || n > 0 {
 		return errors.Join(err, moreOf(n))
 	}
-	in.m.o.At(ctx, Drained)
+	in.reach(ctx, Drained)
 	if err := in.files(ctx); err != nil {
 		return err
 	}
-	in.m.o.At(ctx, Filed)
+	in.reach(ctx, Filed)
 	var b bounds
 	if err := in.call(ctx, OpFence, callWait, &b); err != nil {
 		return err
@@ -193,7 +203,7 @@ func (in *incoming) finish(ctx context.Context) error {
 	if b.High != in.part.HighWatermark() {
 		return errLonger
 	}
-	in.m.o.At(ctx, Fenced)
+	in.reach(ctx, Fenced)
 	return in.flip(ctx)
 }
 
@@ -248,7 +258,7 @@ func (in *incoming) flip(ctx context.Context) error {
 		err := in.propose(ctx, meta.FlipMove{
 			TopicID: in.at.topicID, Partition: in.at.partition, MoveID: in.id, Attempt: in.attempt, From: in.from,
 		})
-		in.m.o.At(ctx, Proposed)
+		in.reach(ctx, Proposed)
 		if err == nil {
 			return nil
 		}

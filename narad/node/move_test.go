@@ -192,7 +192,7 @@ func TestAnAdminAbortsAMove(t *testing.T) {
 		to := other(all, from)
 		third := other(all, from, to)
 		_, err := third.client().AbortMove(t.Context(), "orders", 0)
-		require.Equal(t, 404, statusOf(err))
+		require.Equal(t, 409, statusOf(err))
 		for _, step := range []move.Step{move.Cleaned, move.Frozen, move.Fenced} {
 			from.pinned("orders", 0, "before "+string(step))
 			b.eventually("committed", func() bool { return from.backlog() == "0" })
