@@ -113,31 +113,6 @@ func cutByStop(s *ledger.Scenario, d ledger.Death) (records int64) {
 	return records
 }
 
-// counter sums a counter over all nodes and all series in which label has value ("" for any series), across restarts: a value below the one
-// before counts from zero again, and so does the first one behind a death. It says whether every node's metrics were read.
-func counter(s *ledger.Scenario, name, label, value string) (total float64, sampled bool) {
-	type reading struct {
-		at    int64
-		value float64
-	}
-	last := map[string]reading{}
-	for sm := range metricsOf(s) {
-		for series, v := range sm.Metrics {
-			if !isSeries(series, name, label, value) {
-				continue
-			}
-			key := sm.Node + " " + series
-			before := last[key]
-			if v < before.value || died(s, sm.Node, before.at, sm.At) {
-				before.value = 0
-			}
-			total += v - before.value
-			last[key] = reading{sm.At, v}
-		}
-	}
-	return total, unread(s) == ""
-}
-
 // unread says of which nodes no metrics were ever read, "" when of none.
 func unread(s *ledger.Scenario) string {
 	read := map[string]bool{}

@@ -55,8 +55,9 @@ func countedLoss(s *ledger.Scenario, f *finding) string {
 		lost += d.Records
 		ranges = append(ranges, fmt.Sprintf("%s/%s/%d %d to %d", d.Parent, d.Child, d.Partition, d.From, d.To))
 	}
-	counted, sampled := counter(s, "narad_fanout_child_dropped_messages", "", "")
-	if sampled && len(s.Facts.Deaths) == 0 && int64(counted) != lost {
+	counted, wholeUntil := followCounter(s, "narad_fanout_child_dropped_messages", "", "")
+	wrong := int64(counted) > lost || int64(counted) < lost && wholeUntil == ever
+	if wrong && unread(s) == "" && len(s.Facts.Deaths) == 0 {
 		f.breaks("counted loss", "the log names %d dropped records, narad_fanout_child_dropped_messages counts %d", lost, int64(counted))
 	}
 	if lost == 0 {

@@ -54,6 +54,7 @@ var resent = judge{
 				f.lack("%s", unread(s))
 				continue
 			}
+			_, wholeUntil := followCounter(s, resentName, "remote", remote)
 			var least, most int64
 			for i := range s.Wire {
 				r := &s.Wire[i]
@@ -61,7 +62,7 @@ var resent = judge{
 					continue
 				}
 				most += mayCount(s, r, deaf)
-				if shared[r.Topic] == 1 && certainlyCounts(r) && !unknown(r) {
+				if shared[r.Topic] == 1 && certainlyCounts(r) && !unknown(r) && r.Done < wholeUntil-countTimeout {
 					least += int64(len(r.Records))
 				}
 			}

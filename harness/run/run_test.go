@@ -261,6 +261,8 @@ func TestReadMetrics(t *testing.T) {
 	}, "\n")
 	want := map[string]float64{`narad_remote_resent_records_total{remote="b c"}`: 12, backlogMetric: 4, `narad_remote_rtt_seconds{remote="b"}`: 0.001}
 	require.Equal(t, want, readMetrics(page))
+	ages := oldestMetric + "{partition=\"0\"} 7\n" + oldestMetric + "{partition=\"1\"} 3\n"
+	require.Equal(t, map[string]float64{oldestMetric: 7}, readMetrics(ages, oldestMetric))
 	want["narad_nack_total"] = 5
 	s := &scenarios.Scenario{Steps: []scenarios.Step{{Shows: map[string]string{"state": "running", "narad_nack_total": "== 5"}}}}
 	require.Equal(t, want, readMetrics(page, compared(s)...), "what the scenario compares is kept too")

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -311,6 +310,9 @@ var kept = []string{"narad_remote_", "narad_fanout_", "narad_ingress_", "narad_e
 
 const backlogMetric = "narad_ingress_dispatch_backlog_records"
 
+// oldestMetric is kept as the highest value of a node: ages do not add up.
+const oldestMetric = "narad_oldest_unconsumed_message_age_seconds"
+
 // compared are the metrics that a scenario compares.
 func compared(s *scenarios.Scenario) []string {
 	names := slices.Collect(maps.Keys(s.Expect.Metrics))
@@ -323,10 +325,7 @@ func compared(s *scenarios.Scenario) []string {
 // readMetrics reads a metrics page in Prometheus's text format, series by series.
 func readMetrics(page string, names ...string) map[string]float64 {
 	out := map[string]float64{}
-	lines := bufio.NewScanner(strings.NewReader(page))
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		line := lines.Text()
+	for line := range strings.SplitSeq(page, "\n") {
 		if !wanted(line, names) {
 			continue
 		}
@@ -334,8 +333,12 @@ func readMetrics(page string, names ...string) map[string]float64 {
 		if end < 0 {
 			continue
 		}
-		if v, err := strconv.ParseFloat(line[end+1:], 64); err == nil {
-			out[line[:end]] = v
+		switch v, err := strconv.ParseFloat(line[end+1:], 64); {
+		case err != nil:
+		case strings.HasPrefix(line, oldestMetric):
+			out[oldestMetric] = max(out[oldestMetric], v)
+		default:
+			out[strings.Clone(line[:end])] = v
 		}
 	}
 	return out
