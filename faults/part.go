@@ -16,7 +16,7 @@ import (
 )
 
 var partRow = Row{
-	Kind: Part, Does: "nodes are parted from each other", Takes: []string{"carries", "one_way", "silent"}, Heals: "a cut heals", Hits: true,
+	Kind: Part, Does: "nodes are parted from each other", Takes: []string{"carries", "one_way", "silent", "misses"}, Heals: "a cut heals", Hits: true,
 	new: func(s Spec) Fault { return &Parting{Label: s.Label, Cut: s.Parted, Struck: s.Struck} },
 }
 

@@ -50,6 +50,7 @@ func (c *faultChecker) faults() {
 		c.parameters(f, path)
 		c.onNode(f, path, field)
 		c.during(f, path)
+		c.aims(f, path)
 	}
 }
 

@@ -61,7 +61,7 @@ func fill(s *Scenario) {
 		} else if t != nil {
 			t.Stream = cmp.Or(t.Stream, "upstream")
 		}
-		if f := &s.Faults[i]; f.Restart != "" || f.Transfer != "" || f.Rolling != "" || f.Upgrade != "" {
+		if f := &s.Faults[i]; f.Restart != "" || f.Transfer != "" || f.Rolling != "" || f.Upgrade != "" || f.RotateSecret != "" {
 			f.For = cmp.Or(f.For, defaultDown)
 		}
 		if f := &s.Faults[i]; f.Mute != "" {

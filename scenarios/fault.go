@@ -73,6 +73,8 @@ func (f *Fault) Name() string {
 	case on != "":
 	case f.Rolling != "":
 		on = f.Rolling
+	case f.RotateSecret != "":
+		on = cluster.Source
 	case f.Parts(), f.Paces():
 		on = f.parted()
 	default:
@@ -111,7 +113,7 @@ func (f *Fault) betweenNodes() bool {
 func (f *Fault) row() faults.Row {
 	kind := f.Kind()
 	switch {
-	case f.Rolling != "":
+	case f.Rolling != "", f.RotateSecret != "":
 		kind = faults.Restart
 	case f.Parts():
 		kind = faults.Part

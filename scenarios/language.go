@@ -179,6 +179,12 @@ type Fault struct {
 	DNS      []string `yaml:"dns,omitempty" breaks:"link"`                                                                            // what the target's name is answered
 	Config   *Config  `yaml:"config,omitempty" breaks:"node"`
 
+	RotateSecret string `yaml:"rotate_secret,omitempty" breaks:"side" enum:"at_once,in_turn"` // restarts the source with another cluster secret
+	Forgets      string `yaml:"forgets,omitempty"`                                            // the node that lacks the previous one then
+
+	Phase  string   `yaml:"phase,omitempty" enum:"copying,frozen,handing_over"`     // of the move that it waits for
+	Misses []string `yaml:"misses,omitempty" option:"" enum:"remotes,users,topics"` // what changes while a node is cut off
+
 	Flap      *Flap    `yaml:"flap,omitempty" option:""`
 	OneWay    bool     `yaml:"one_way,omitempty" option:""`
 	Silent    bool     `yaml:"silent,omitempty" option:""`

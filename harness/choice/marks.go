@@ -21,6 +21,9 @@ func Marks(s *scenarios.Scenario, virtual bool) []string {
 	for i := range s.Faults {
 		kind := faultKind(&s.Faults[i])
 		add("fault", kind)
+		if aim := s.Faults[i].Phase + s.Faults[i].RotateSecret; aim != "" {
+			add("aim", aim)
+		}
 		if !virtual {
 			add("fault on real clusters", kind)
 		}
@@ -79,6 +82,7 @@ var judged = map[string]func(*scenarios.Scenario) bool{
 	invariant.NameProduces:   func(s *scenarios.Scenario) bool { return len(s.Expect.Produces) > 0 },
 	invariant.NameSteps:      func(s *scenarios.Scenario) bool { return len(s.Steps) > 0 },
 	invariant.NamePaused:     does("pause"),
+	invariant.NameCatchUp:    misses,
 	invariant.NameAstray:     answers("elsewhere", "302"),
 	invariant.NameGate:       answers("429", "503", "401"),
 	invariant.NameDispatch:   keyed,
@@ -90,6 +94,10 @@ func keyed(s *scenarios.Scenario) bool {
 
 func breaks(s *scenarios.Scenario) bool {
 	return len(s.Faults) > 0 || s.Target.Fake != nil && len(s.Target.Fake.Steps) > 0
+}
+
+func misses(s *scenarios.Scenario) bool {
+	return slices.ContainsFunc(s.Faults, func(f scenarios.Fault) bool { return len(f.Misses) > 0 })
 }
 
 func pins(s *scenarios.Scenario) bool {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 )
 
@@ -79,6 +80,33 @@ type Stepper interface {
 type Mover interface {
 	// Move begins to move a partition of a topic to another member. An error carries the status that the API would give it.
 	Move(ctx context.Context, topic string, partition int, to string) error
+}
+
+// Phases of a move.
+const (
+	Copying     = "copying"      // the giver serves the partition
+	Frozen      = "frozen"       // nobody serves it, and the giver would thaw it by the clock
+	HandingOver = "handing_over" // the giver is fenced, and the taker is about to become the owner
+)
+
+// HeldMove is a move that stands still at a step of its taker until it is released.
+type HeldMove struct {
+	Taker, Step string
+	Release     func()
+}
+
+// Phased is a node whose moves can be held in a phase, which is otherwise over before anybody sees it.
+type Phased interface {
+	// HoldMoves returns at once. Until ctx ends each move to this node stops in the phase, at a step that rnd chooses, and is sent to held.
+	HoldMoves(ctx context.Context, phase string, rnd *rand.Rand, held chan<- HeldMove)
+}
+
+// Keyed is a node whose cluster secret can be changed.
+type Keyed interface {
+	// ClusterSecret is that of the next start.
+	ClusterSecret() string
+	// SetClusterSecret gives later starts a secret and the one before it, "" for none.
+	SetClusterSecret(secret, previous string)
 }
 
 // Unaudited is a node that can be killed between the commit of a remote write that it leads and its audit line.

@@ -31,7 +31,7 @@ type child struct {
 	narad   string // the binary of the present release
 	at      map[int]string
 
-	mu    sync.Mutex // guards the present run; never held while waiting
+	mu    sync.Mutex // guards env and the present run; never held while waiting
 	run   *run
 	asked bool  // its end was asked for
 	first []int // the processes that it has been so far
@@ -239,4 +239,29 @@ func (c *child) Renew(context.Context) error {
 	c.argv[0] = c.narad
 	c.env = slices.DeleteFunc(c.env, func(v string) bool { return strings.HasPrefix(v, olderEnv+"=") })
 	return nil
+}
+
+// ClusterSecret is that of the next start (Keyed).
+func (c *child) ClusterSecret() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, v := range c.env {
+		if secret, found := strings.CutPrefix(v, secretEnv+"="); found {
+			return secret
+		}
+	}
+	return ""
+}
+
+// SetClusterSecret changes the environment of later starts (Keyed).
+func (c *child) SetClusterSecret(secret, previous string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.env = slices.DeleteFunc(c.env, func(v string) bool {
+		return strings.HasPrefix(v, secretEnv+"=") || strings.HasPrefix(v, previousEnv+"=")
+	})
+	c.env = append(c.env, secretEnv+"="+secret)
+	if previous != "" {
+		c.env = append(c.env, previousEnv+"="+previous)
+	}
 }

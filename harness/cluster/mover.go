@@ -17,13 +17,17 @@ import (
 // node leads, over the node RPC.
 type mover struct {
 	client func() *client.Client // of the node that is told
-	secret string
+	secret func() string
 	// at lists where the nodes of the side have their node RPC, past every door, by those that can be asked now.
 	at func(ctx context.Context) []string
 }
 
 func (c *Core) mover(n *Member) *mover {
-	return &mover{client: n.Client, secret: c.Keys.Cluster[n.Side()], at: func(ctx context.Context) (list []string) {
+	secret := func() string { return c.Keys.Cluster[n.Side()] }
+	if keyed, ok := n.Machine.(Keyed); ok {
+		secret = keyed.ClusterSecret
+	}
+	return &mover{client: n.Client, secret: secret, at: func(ctx context.Context) (list []string) {
 		for _, peer := range c.nodes[n.Side()] {
 			m, ok := peer.(Machine)
 			if !ok || !m.Running() {
@@ -52,7 +56,7 @@ func (v *mover) Move(ctx context.Context, topic string, partition int, to string
 	if err != nil {
 		return fmt.Errorf("%w: move: %w", ErrTrouble, err)
 	}
-	c := peer.NewClient(peer.ClientOptions{Secret: v.secret, Dial: func(ctx context.Context, address string) (net.Conn, error) {
+	c := peer.NewClient(peer.ClientOptions{Secret: v.secret(), Dial: func(ctx context.Context, address string) (net.Conn, error) {
 		return (&net.Dialer{}).DialContext(ctx, "tcp", address)
 	}})
 	defer c.Close()

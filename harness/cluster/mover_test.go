@@ -60,7 +60,7 @@ func TestAMoveIsPutToTheLeader(t *testing.T) {
 		}
 		return []byte(`{"index":7}`), nil
 	})
-	v := &mover{client: told, secret: secret, at: func(context.Context) []string { return []string{"127.0.0.1:1", follows, leads} }}
+	v := &mover{client: told, secret: func() string { return secret }, at: func(context.Context) []string { return []string{"127.0.0.1:1", follows, leads} }}
 	require.NoError(t, v.Move(t.Context(), "orders", 2, "source-1"))
 	require.Len(t, proposed, 1)
 	e := proposed[0].(meta.StartMove)

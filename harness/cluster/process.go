@@ -43,6 +43,7 @@ type processRig struct {
 type processNode struct {
 	*Member
 	Slow
+	Keyed
 	Mover
 }
 
@@ -200,7 +201,7 @@ func (r *processRig) seat(ctx context.Context, s Seat) (*child, error) {
 	if err := errors.Join(os.MkdirAll(s.Data, 0o755), n.Reconfigure(ctx, nil)); err != nil {
 		return nil, fmt.Errorf("%w: data of %s: %w", ErrTrouble, s.Name, err)
 	}
-	r.Add(processNode{n, c, r.mover(n)})
+	r.Add(processNode{n, c, c, r.mover(n)})
 	r.building.Lock()
 	defer r.building.Unlock()
 	r.own = append(r.own, c)

@@ -11,6 +11,12 @@ const (
 	fakeUser  = "link"
 )
 
+// Where a node finds its cluster secret, and the one before a rotation.
+const (
+	secretEnv   = "NARAD_CLUSTER_SECRET"
+	previousEnv = "NARAD_CLUSTER_SECRET_PREVIOUS"
+)
+
 // Secrets are what a rig's nodes and its fake are given, new for each rig.
 type Secrets struct {
 	Admin   string            // the admin's password, the same on both sides
@@ -29,7 +35,7 @@ func newSecrets(random func(name string) []byte) Secrets {
 
 // env is the secret part of a node's environment.
 func (s *Secrets) env(side string) map[string]string {
-	return map[string]string{"NARAD_ADMIN_PASSWORD": s.Admin, "NARAD_CLUSTER_SECRET": s.Cluster[side]}
+	return map[string]string{"NARAD_ADMIN_PASSWORD": s.Admin, secretEnv: s.Cluster[side]}
 }
 
 // random returns n bytes of the system's random source.

@@ -65,7 +65,7 @@ var arrows = map[string][]string{
 	"harness/invariant":       {"harness/ledger"},
 	"harness/workload":        {"harness/ledger", "narad/client"},
 	"harness/cluster/rigtest": {"harness/cluster"},
-	"harness/cluster/sim":     {"narad/node", "narad/client", "narad/config", "narad/vfs", "fakes", "harness/ledger", "harness/cluster"},
+	"harness/cluster/sim":     {"narad/node", "narad/move", "narad/client", "narad/config", "narad/vfs", "fakes", "harness/ledger", "harness/cluster"},
 	"harness/bench":           {"harness/spawn", "harness/cluster", "narad/client", "narad/wire"},
 	"harness/spawn":           {},
 	"harness/mutants":         {},

@@ -42,6 +42,7 @@ var judges = []judge{
 	steps,
 	audit,
 	paused,
+	catchUp,
 	astray,
 	requests,
 	gates,

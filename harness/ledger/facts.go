@@ -35,6 +35,8 @@ type Facts struct {
 	Consumed []Consumed `json:"consumed,omitempty"`
 	Children []Child    `json:"children,omitempty"` // local ones
 
+	CatchUps []CatchUp `json:"catch_ups,omitempty"`
+
 	Aborted bool     `json:"aborted,omitempty"` // the run was ended early: what is missing proves nothing
 	Trouble []string `json:"trouble,omitempty"` // what went wrong in the harness itself: no verdict on the product
 

@@ -25,6 +25,19 @@ const (
 	MoveAfter  = "move_not_over_ms"
 )
 
+// MoveHeldAt is the member of the evidence of a fault with a phase that names the step at which the move stood when it was hit.
+const MoveHeldAt = "move_held_at"
+
+// CatchUp is what a member answered last to one question, after a cut in which the right answer changed.
+type CatchUp struct {
+	At    int64  `json:"at_ms"`
+	Fault string `json:"fault"` // the cut, by its name
+	Node  string `json:"node"`
+	What  string `json:"what"`
+	Want  string `json:"want"`
+	Got   string `json:"got,omitempty"` // "" is no answer
+}
+
 // Sample is one look at a link or at a node (links.jsonl). One with a Child is an entry of the children listing, asked of
 // Node; one without is what Node itself reported: its backlog and its metrics.
 type Sample struct {

@@ -20,7 +20,7 @@ type clusters struct {
 	mu     sync.Mutex               // guards what follows; never held while waiting for a node
 	left   []string                 // nodes of the source that were decommissioned
 	doomed []string                 // nodes that a fault is about to end, holds or brings back
-	turns  map[string]chan struct{} // of kills, stops and starts, by node
+	turns  map[string]chan struct{} // of kills, stops and starts, by node, and adminsTurn
 }
 
 // but are nodes without those of some names.
@@ -91,14 +91,16 @@ func (c *clusters) asked(all []cluster.Node) cluster.Node {
 	return anyRunning(all)
 }
 
-// turn is held by the one fault that ends or starts a node now.
-func (c *clusters) turn(node string) chan struct{} {
+// take waits for a turn. That of a node is held by the one fault that ends or starts it now.
+func (c *clusters) take(name string) (giveBack func()) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.turns[node] == nil {
-		c.turns[node] = make(chan struct{}, 1)
+	if c.turns[name] == nil {
+		c.turns[name] = make(chan struct{}, 1)
 	}
-	return c.turns[node]
+	turn := c.turns[name]
+	c.mu.Unlock()
+	turn <- struct{}{}
+	return func() { <-turn }
 }
 
 // listing is the children listing of a parent, from the first node of the source that answers.

@@ -9,6 +9,7 @@ import (
 
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
+	"narad.example/harness/workload"
 	"narad.example/narad/wire"
 	"narad.example/scenarios"
 )
@@ -25,6 +26,15 @@ type met struct {
 	shown  []cluster.Node // that listed it before the fault
 	before int64          // when they did
 	after  int64          // when they still did, after the fault was in force; 0 when one no longer did
+
+	held *cluster.HeldMove // of a fault with a phase
+}
+
+// release lets a move go on that was held for the fault.
+func (m *met) release() {
+	if m != nil && m.held != nil {
+		m.held.Release()
+	}
 }
 
 // named puts the names of the move's nodes for their aliases.
@@ -61,10 +71,16 @@ func (p *timeline) meet(ctx context.Context, e *event) (m *met, ok bool) {
 	if !waits {
 		return nil, true
 	}
+	look := func() *met { return p.moving(ctx, e.fault, wants, "") }
+	if e.fault.Phase != "" {
+		holding, cancel := context.WithCancel(ctx)
+		defer cancel()
+		look = p.inPhase(holding, e, wants)
+	}
 	since := time.Now()
 	for time.Since(since) < meetLimit && !p.loadIsOver() {
 		at := p.now()
-		if m = p.moving(ctx, e.fault, wants); m != nil {
+		if m = look(); m != nil {
 			m.before = at
 			e.due = time.Since(p.start) - p.behind() + e.fault.For.D() + e.fault.Slow.D()
 			close(e.begun)
@@ -78,6 +94,26 @@ func (p *timeline) meet(ctx context.Context, e *event) (m *met, ok bool) {
 	return nil, false
 }
 
+// inPhase holds the moves that come to the phase of a fault, until ctx ends. What it returns looks for one that the fault may meet, and lets others go on.
+func (p *timeline) inPhase(ctx context.Context, e *event, wants scenarios.Meets) (look func() *met) {
+	held := make(chan cluster.HeldMove)
+	for _, n := range able[cluster.Phased](&p.scene) {
+		n.HoldMoves(ctx, e.fault.Phase, workload.Source(p.seed, "phase of "+e.name), held)
+	}
+	return func() (m *met) {
+		select {
+		case h := <-held:
+			if m = p.moving(ctx, e.fault, wants, h.Taker); m != nil {
+				m.held = &h
+			} else {
+				h.Release()
+			}
+		default:
+		}
+		return m
+	}
+}
+
 func (f *folder) loadIsOver() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -85,15 +121,20 @@ func (f *folder) loadIsOver() bool {
 }
 
 // moving is a move that is under way now and that the fault may meet, nil for none. Most nodes must list it: the first is perhaps the one that the fault ends, and
-// nobody else could tell afterwards.
-func (c *clusters) moving(ctx context.Context, f *scenarios.Fault, wants scenarios.Meets) *met {
+// nobody else could tell afterwards. With a taker it is the only move to that node: of several nobody knows which one is held.
+func (c *clusters) moving(ctx context.Context, f *scenarios.Fault, wants scenarios.Meets, taker string) *met {
 	nodes := c.sources()
 	lists := c.moves(ctx, nodes)
-	for _, mv := range slices.Concat(lists...) {
+	all := slices.Concat(lists...)
+	for _, mv := range all {
 		if wants.Topic != "" && mv.Topic != wants.Topic || wants.Partition >= 0 && mv.Partition != wants.Partition {
 			continue
 		}
 		m := &met{move: mv}
+		another := func(o wire.Move) bool { return o.To == taker && !m.in([]wire.Move{o}) }
+		if taker != "" && (mv.To != taker || slices.ContainsFunc(all, another)) {
+			continue
+		}
 		if f.HitsOneOfTwo() && !slices.Contains([]string{mv.From, mv.To}, m.named(f.Hit())[0]) {
 			continue
 		}
@@ -132,6 +173,7 @@ func (c *clusters) moves(ctx context.Context, nodes []cluster.Node) [][]wire.Mov
 
 // struck looks whether the move is still under way, now that the fault is in force: each node that showed it before and answers must show it.
 func (p *scene) struck(ctx context.Context, m *met) {
+	defer m.release()
 	at, still := p.now(), false
 	for _, list := range p.moves(ctx, m.shown) {
 		if list != nil && !m.in(list) {
@@ -150,6 +192,9 @@ func (p *scene) testify(line *ledger.Fault, m *met) {
 		return
 	}
 	line.Evidence[ledger.MetMove], line.Evidence[ledger.MoveBefore] = m.String(), m.before
+	if m.held != nil {
+		line.Evidence[ledger.MoveHeldAt] = m.held.Step
+	}
 	if m.after != 0 {
 		line.Evidence[ledger.MoveAfter] = m.after
 		return

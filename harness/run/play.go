@@ -84,7 +84,7 @@ func newPlay(s *scenarios.Scenario, o *Options, seed uint64) (*play, error) {
 	p.sampler = &sampler{scene: p.scene, shown: map[string]string{}, ticked: make(chan struct{})}
 	p.reader = &reader{scene: p.scene}
 	p.admin = &admin{scene: p.scene, sampler: p.sampler, reader: p.reader, users: map[string]*account{}, ties: map[string]tie{}}
-	p.timeline = &timeline{scene: p.scene, admin: p.admin, injector: &injector{scene: p.scene, sampler: p.sampler}}
+	p.timeline = &timeline{scene: p.scene, admin: p.admin, injector: &injector{scene: p.scene, admin: p.admin, sampler: p.sampler}}
 	p.consumers = &consumers{scene: p.scene, finish: make(chan struct{})}
 	return p, nil
 }
@@ -253,7 +253,7 @@ func (p *play) conclude(out *ledger.ScenarioRun) {
 		out.Says += "; " + err.Error()
 		return
 	}
-	j := judge(s, p.admin.secrets)
+	j := judge(s, append(p.admin.secrets, p.timeline.injector.secrets...))
 	out.Verdict, out.Counts = j.Verdict(), j.Counts
 	out.Faults = append(out.Faults, s.Faults...)
 	for _, v := range j.Verdicts {

@@ -65,6 +65,8 @@ func (p *timeline) events() (all []*event) {
 		nodes := 1
 		if f.Rolling != "" {
 			nodes = len(p.Nodes(f.Rolling))
+		} else if f.RotateSecret == scenarios.InTurn {
+			nodes = p.s.Source.Nodes
 		}
 		add(event{name: f.Name(), at: f.At.D(), due: f.At.D() + time.Duration(nodes)*(f.For.D()+f.Slow.D()), fault: f})
 	}
@@ -128,6 +130,7 @@ func (p *timeline) play(ctx context.Context, wg *sync.WaitGroup, all []*event, s
 				defer e.end()
 				p.guard(e.name, func() {
 					if meets, ok := p.meet(ctx, e); ok {
+						defer meets.release()
 						p.injector.fault(ctx, *e.fault, meets)
 					}
 				})

@@ -24,6 +24,7 @@ type step struct {
 
 // do does one of the scenario's admin actions, whose place in the file is field.
 func (p *admin) do(ctx context.Context, field string, st scenarios.Step) {
+	defer p.take(adminsTurn)()
 	p.field = field
 	defer func() { p.field = "" }()
 	if !p.o.Virtual && p.s.Source.Nodes > 1 && st.Expect < http.StatusMultipleChoices {
@@ -214,11 +215,9 @@ func (s *step) setSchema(ctx context.Context, n cluster.Node, topic string) {
 func (s *step) recreateParent(ctx context.Context) {
 	parent := s.link.Parent
 	s.reader.keep(ctx, parent)
-	a := s.ask(ctx, s.source, request{
-		action: "topic.delete", target: parent, expect: http.StatusNoContent,
-		do: func(ctx context.Context, c *client.Client) error { return c.DeleteTopic(ctx, parent, false) },
-	})
-	if a.Status != http.StatusNoContent {
+	r := deleteTopic(parent)
+	r.expect = r.ok()
+	if s.ask(ctx, s.source, r).Status != r.expect {
 		return
 	}
 	s.reader.markGone(parent)

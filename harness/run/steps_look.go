@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"narad.example/harness/cluster"
 	"narad.example/harness/invariant"
 	"narad.example/harness/ledger"
 	"narad.example/narad/client"
@@ -45,6 +46,11 @@ func (s *step) reencrypt(ctx context.Context) {
 	})
 	if a.Status != http.StatusOK {
 		return
+	}
+	if len(done.Failed) == 0 { // as the manual says, later starts do without the previous secret
+		for _, n := range able[cluster.Keyed](&s.scene) {
+			n.SetClusterSecret(n.ClusterSecret(), "")
+		}
 	}
 	password := ""
 	switch i := slices.IndexFunc(done.Failed, func(f wire.ReencryptError) bool { return f.Name == s.Remote }); {

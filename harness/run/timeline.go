@@ -16,21 +16,31 @@ import (
 type injector struct {
 	scene
 	sampler *sampler
+	admin   *admin
 
-	mu   sync.Mutex     // guards open
-	open []ledger.Fault // kills and stops that wait for their start
+	mu      sync.Mutex     // guards what follows
+	open    []ledger.Fault // kills and stops that wait for their start
+	secrets []string       // that rotations made
 }
 
 // fault does one fault, or one for each node of a side in turn. The move that it meets is nil for one that waits for none.
 func (p *injector) fault(ctx context.Context, f scenarios.Fault, meets *met) {
-	if f.Rolling == "" {
-		p.one(ctx, f, f.Name(), f.Node(), meets)
-		return
-	}
-	for _, n := range p.Nodes(f.Rolling) {
-		if ctx.Err() == nil {
-			p.one(ctx, f, fmt.Sprintf("%s: %s", f.Name(), n.Name()), n.Name(), nil)
+	switch {
+	case f.RotateSecret != "":
+		p.rotate(ctx, f)
+	case f.Rolling != "":
+		for _, n := range p.Nodes(f.Rolling) {
+			p.restart(ctx, f, n)
 		}
+	default:
+		p.one(ctx, f, f.Name(), f.Node(), meets)
+	}
+}
+
+// restart is one node's part in a fault of its whole side.
+func (p *injector) restart(ctx context.Context, f scenarios.Fault, n cluster.Node) {
+	if ctx.Err() == nil {
+		p.one(ctx, f, fmt.Sprintf("%s: %s", f.Name(), n.Name()), n.Name(), nil)
 	}
 }
 
@@ -54,6 +64,14 @@ func (p *injector) one(ctx context.Context, f scenarios.Fault, name, on string, 
 	if meets != nil {
 		spec.Struck = func(ctx context.Context) { p.struck(ctx, meets) }
 	}
+	var away *absence
+	if len(f.Misses) > 0 {
+		if away, err = p.admin.absent(ctx, &f, spec.Parted.From[0]); err != nil {
+			p.trouble("%s: %v", name, err)
+			return
+		}
+		spec.Struck = func(ctx context.Context) { away.begin(ctx, f.For.D()) }
+	}
 	made, err := faults.New(spec)
 	if err != nil {
 		p.trouble("%v", err)
@@ -68,9 +86,7 @@ func (p *injector) one(ctx context.Context, f scenarios.Fault, name, on string, 
 	}
 	if f.For <= 0 && (ends || spec.Kind == faults.Start) {
 		// On a slow machine a kill may take longer than until the start that follows it, which would have it prove nothing.
-		turn := p.turn(node)
-		turn <- struct{}{}
-		defer func() { <-turn }()
+		defer p.take(node)()
 	}
 	line, err := faults.Do(ctx, p.Rig, made, f.For.D(), p.epoch, workload.Source(p.seed, "fault "+name))
 	p.check(err)
@@ -78,6 +94,9 @@ func (p *injector) one(ctx context.Context, f scenarios.Fault, name, on string, 
 		line.Evidence["was"] = on
 	}
 	p.testify(&line, meets)
+	if away != nil {
+		away.end(ctx, &line)
+	}
 	if ends && f.For <= 0 {
 		p.mu.Lock()
 		p.open = append(p.open, line)

@@ -80,6 +80,8 @@ var _ interface {
 	cluster.Clocked
 	cluster.Stepper
 	cluster.Unaudited
+	cluster.Phased
+	cluster.Keyed
 } = simNode{}
 
 // Start builds network, nodes, edge and link.
@@ -174,7 +176,7 @@ func (r *rig) seat(ctx context.Context, s cluster.Seat) (*machine, error) {
 	}
 	m := &machine{
 		name: s.Name, host: r.net.Host(s.Name), file: filepath.Join(r.raft, s.Name+".json"), fs: vfs.NewMem(), log: &log{file: file}, web: r.HTTP,
-		secrets: config.Secrets{AdminPassword: r.Keys.Admin, ClusterSecret: r.Keys.Cluster[s.Side]},
+		keyring: keyring{secrets: config.Secrets{AdminPassword: r.Keys.Admin, ClusterSecret: r.Keys.Cluster[s.Side]}}, breakpoints: breakpoints{taker: s.Name},
 		raftDir: filepath.Join(r.raft, s.Name), seed: r.Spec.Seed + uint64(len(r.nodes)), // no two nodes make the same request IDs
 	}
 	m.older.Store(s.Older)

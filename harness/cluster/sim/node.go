@@ -26,7 +26,6 @@ type machine struct {
 	name     string
 	host     *Host
 	file     string // its configuration
-	secrets  config.Secrets
 	fs       *vfs.Mem
 	raftDir  string
 	seed     uint64
@@ -34,6 +33,9 @@ type machine struct {
 	web      *http.Client
 	clock    wallClock
 	lastWord lastWord
+
+	breakpoints
+	keyring
 
 	older   atomic.Bool // the next start poses as a release before remotes
 	starts  uint64      // so that no life makes the request IDs of another; of the one who starts the node
@@ -79,8 +81,8 @@ func (n *machine) Start(ctx context.Context) error {
 	n.fs.Thaw()
 	n.starts++
 	started, err := node.Start(ctx, node.Options{
-		Config: n.settings(), Secrets: n.secrets, Network: n.host, FS: n.fs, RaftDir: n.raftDir, Fast: true, Seed: n.seed + n.starts<<32, Now: n.clock.now,
-		Unaudited: n.lastWord.at, Older: n.older.Load(),
+		Config: n.settings(), Secrets: n.nextSecrets(), Network: n.host, FS: n.fs, RaftDir: n.raftDir, Fast: true, Seed: n.seed + n.starts<<32, Now: n.clock.now,
+		Unaudited: n.lastWord.at, AtMoveStep: n.atMoveStep, Older: n.older.Load(),
 		Logger: slog.New(slog.NewJSONHandler(n.log, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 	if err != nil {
@@ -233,6 +235,28 @@ func (n *machine) failure() error {
 		return nil
 	}
 	return n.running.Failure()
+}
+
+// keyring holds the secrets of a node's next start.
+type keyring struct {
+	mu      sync.Mutex // guards secrets
+	secrets config.Secrets
+}
+
+func (k *keyring) nextSecrets() config.Secrets {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.secrets
+}
+
+// ClusterSecret is that of the next start (cluster.Keyed).
+func (k *keyring) ClusterSecret() string { return k.nextSecrets().ClusterSecret }
+
+// SetClusterSecret gives later starts other secrets (cluster.Keyed).
+func (k *keyring) SetClusterSecret(secret, previous string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.secrets.ClusterSecret, k.secrets.PreviousSecret = secret, previous
 }
 
 // log is a node's output over all its starts, in its file of the run folder.

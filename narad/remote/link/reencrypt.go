@@ -89,6 +89,9 @@ func (s *seat) reseal(ctx context.Context, w *write, out *wire.Reencrypted) (ind
 		if kind := wire.KindOf(err); err != nil && (kind == wire.Conflict || kind == wire.NotFound) {
 			continue
 		}
+		if done.Index != 0 && s.o.Unaudited != nil {
+			s.o.Unaudited(w.RequestID, done.Index)
+		}
 		w.extra = []slog.Attr{slog.String("fingerprint", r.Fingerprint), slog.Uint64("credential_version", read)}
 		s.auditLeader(ctx, w, done.Index, err)
 		if err == nil {
