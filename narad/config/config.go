@@ -1,6 +1,6 @@
 // Package config holds every setting of a node: one struct, one constructor with all defaults, layers over it (a JSON file,
-// the environment, flags) and one validation of the whole, run before any file or socket is opened. Every error is a *SettingError that names the
-// setting and never repeats a secret.
+// the environment, flags) and one validation of the whole, run before any file or socket is opened. An error holds a *SettingError for
+// each mistake, which names the setting and never repeats a secret.
 //
 // Secrets are no settings: they come from the environment alone and have a type of their own, so that a Config may be
 // printed.
@@ -37,8 +37,8 @@ type HTTP struct {
 	ShutdownGrace             Duration `json:"shutdown_grace"`
 	MaxConsumeWait            Duration `json:"max_consume_wait"`
 	MaxHeaderBytes            int      `json:"max_header_bytes"`
-	MaxConnections            int      `json:"max_connections"`
-	MaxConsumeInFlightPerUser int      `json:"max_consume_in_flight_per_identity"`
+	MaxConnections            int      `json:"max_connections"`                    // 0 is off
+	MaxConsumeInFlightPerUser int      `json:"max_consume_in_flight_per_identity"` // 0 is off
 	MaxProduceInFlightPerUser int      `json:"max_produce_in_flight_per_identity"` // 0 is off
 	MaxBatchBodyBytesInFlight int64    `json:"max_batch_body_bytes_in_flight"`
 	PprofAddr                 string   `json:"pprof_addr"`
@@ -154,7 +154,7 @@ func Default() Config {
 			RaftSnapshotInterval: Duration(2 * time.Minute), RaftTrailingLogs: 10240,
 		},
 		Storage: Storage{DataDir: "data", SegmentBytes: 64 << 20, Codec: CodecNone, CompressionLevel: 3,
-			IdleLogEvictionMS: (30 * time.Minute).Milliseconds(), ColdRetentionWalkMS: (5 * time.Minute).Milliseconds(), ConsumerOffsetCommitIntervalMS: 900},
+			IdleLogEvictionMS: (30 * time.Minute).Milliseconds(), ColdRetentionWalkMS: (5 * time.Minute).Milliseconds(), ConsumerOffsetCommitIntervalMS: 1000},
 		Topic: Topic{
 			DefaultPartitions: 3, MaxPartitions: 108, DefaultRetentionAgeMS: (7 * 24 * time.Hour).Milliseconds(),
 			DefaultVisibilityTimeoutMS: 30_000, DefaultMaxInFlightPerPartition: 1024, DefaultMaxAckedAheadPerPartition: 1024,
@@ -169,7 +169,7 @@ func Default() Config {
 // SettingError names the setting that is wrong, where its value came from, and why.
 type SettingError struct {
 	Setting string // such as "http.read_timeout"
-	Origin  string // "the file x.json", "NARAD_HTTP_ADDR", "--port", or empty after a validation
+	Origin  string // "the file x.json", "NARAD_HTTP_ADDR", "a flag", or empty for a default
 	Why     string
 }
 

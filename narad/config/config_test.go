@@ -21,8 +21,6 @@ func write(t *testing.T, body string) string {
 	return path
 }
 
-var loopback = []string{"NARAD_CLUSTER_ADDR=127.0.0.1:7943"}
-
 func TestLayers(t *testing.T) {
 	path := write(t, `{"http":{"addr":":1","read_timeout":"3s","max_connections":7},"remotes":{"allowed_ports":[8443]},"cluster":{"addr":"127.0.0.1:0"}}`)
 	c, err := Load(Sources{
@@ -40,11 +38,46 @@ func TestLayers(t *testing.T) {
 	require.Equal(t, Default().Topic, c.Topic)
 }
 
-func TestStorageComesFromTheFileAlone(t *testing.T) {
-	c, err := Load(Sources{Env: append(loopback, "NARAD_STORAGE_SEGMENT_BYTES=5000000", "NARAD_DATA_DIR=here")})
-	require.NoError(t, err)
-	require.Equal(t, Default().Storage.SegmentBytes, c.Storage.SegmentBytes)
-	require.Equal(t, "here", c.Storage.DataDir)
+func TestSpellings(t *testing.T) {
+	for name, c := range map[string]struct {
+		file, env string
+		want      func(*Config)
+	}{
+		"nothing": {`{}`, "", func(*Config) {}},
+		"long names": {`{}`, "NARAD_STORAGE_DATA_DIR=a NARAD_DATA_DIR=a NARAD_CLUSTER_NODE_ID=b\r\n NARAD_STORAGE_CODEC=zstd", func(c *Config) {
+			c.Storage.DataDir, c.Cluster.NodeID, c.Storage.Codec = "a", "b", "zstd"
+		}},
+		"level in the file":   {`{"storage":{"compression_level":"best"}}`, "", func(c *Config) { c.Storage.CompressionLevel = 11 }},
+		"level in a variable": {`{}`, "NARAD_STORAGE_COMPRESSION_LEVEL=fastest", func(c *Config) { c.Storage.CompressionLevel = 1 }},
+		"peers and their certificates": {
+			`{"cluster":{"peers":[{"id":"node-1","addr":"h:1"},"b@h:2",{"id":"c","addr":"h:3"}],"tls_key_file":"k"},
+			"security":{"cluster_tls_cert_file":"c","cluster_tls_key_file":"k","cluster_tls_ca_file":"below"}}`, "NARAD_CLUSTER_TLS_CA_FILE=a",
+			func(c *Config) {
+				c.Cluster.Peers = []string{"node-1@h:1", "b@h:2", "c@h:3"}
+				c.Cluster.TLSCertFile, c.Cluster.TLSKeyFile, c.Cluster.TLSCAFile = "c", "k", "a"
+			},
+		},
+	} {
+		want := Default()
+		c.want(&want)
+		got, err := Load(Sources{File: write(t, c.file), Env: strings.Split(c.env, " ")})
+		require.NoError(t, err, name)
+		require.Equal(t, want, got, name)
+	}
+}
+
+func TestEveryMistakeIsToldWithItsOrigin(t *testing.T) {
+	for env, want := range map[string]string{
+		"NARAD_HTTP_MAX_CONSUME_WAIT=30s NARAD_HTTP_SHUTDOWN_GRACE=1m": `^setting http.write_timeout: must be longer .* is from NARAD_HTTP_MAX_CONSUME_WAIT$`,
+		"NARAD_HTTP_ADDR=x NARAD_LOG_LEVEL=loud":                       `^setting http.addr \(from NARAD_HTTP_ADDR\).*\nsetting log.level \(from NARAD_LOG_LEVEL\)`,
+		"NARAD_DATA_DIR=a NARAD_STORAGE_DATA_DIR=b":                    `from NARAD_STORAGE_DATA_DIR.* differs .*from NARAD_DATA_DIR`,
+		"NARAD_CLUSTER_SECRT=canary NARAD_HTTP_ADR=:1":                 `did you mean NARAD_CLUSTER_SECRET\?\n.*did you mean NARAD_HTTP_ADDR\?`,
+	} {
+		_, err := Load(Sources{Env: strings.Fields(env)})
+		require.Error(t, err, env)
+		require.Regexp(t, want, err.Error())
+		require.NotContains(t, err.Error(), "canary")
+	}
 }
 
 // The held budget may be any size, none included, from the file or over it from the environment.
@@ -53,10 +86,10 @@ func TestStorageComesFromTheFileAlone(t *testing.T) {
 func TestTheHeldBudgetIsSet(t *testing.T) {
 	require.EqualValues(t, 256<<20, Default().Remotes.MaxHeldBytes)
 	file := write(t, `{"remotes":{"max_held_bytes":65536}}`)
-	c, err := Load(Sources{File: file, Env: loopback})
+	c, err := Load(Sources{File: file})
 	require.NoError(t, err)
 	require.EqualValues(t, 65536, c.Remotes.MaxHeldBytes)
-	c, err = Load(Sources{File: file, Env: append(append([]string{}, loopback...), "NARAD_REMOTES_MAX_HELD_BYTES=0")})
+	c, err = Load(Sources{File: file, Env: []string{"NARAD_REMOTES_MAX_HELD_BYTES=0"}})
 	require.NoError(t, err)
 	require.Zero(t, c.Remotes.MaxHeldBytes)
 }
@@ -100,7 +133,10 @@ func TestErrorsNameTheSetting(t *testing.T) {
 		"first members and no peers": {file: `{"cluster":{"node_id":"a","initial_members":["a","b","c"]}}`, want: "cluster.initial_members"},
 		"self not a peer":            {file: `{"cluster":{"node_id":"z","peers":["a@h:1","b@h:2","c@h:3"]},"security":{"allow_plaintext_raft":true}}`, want: "cluster.peers"},
 		"remotes insecure":           {file: `{"security":{"enabled":false},"remotes":{"allowed_hosts":["x"]}}`, want: "security.enabled"},
-		"plaintext raft":             {file: `{"cluster":{"addr":":7943"}}`, want: "cluster.addr"},
+		"plaintext raft":             {file: `{"cluster":{"peers":["node-1@h:1","b@h:2","c@h:3"]}}`, want: "cluster.addr"},
+		"a peer with more":           {file: `{"cluster":{"peers":[{"id":"node-1","addr":"h:1","voter":false},"b@h:2","c@h:3"]}}`, want: "cluster.peers"},
+		"two names that differ":      {file: `{"cluster":{"tls_ca_file":"a"},"security":{"cluster_tls_ca_file":"b"}}`, want: "security.cluster_tls_ca_file"},
+		"level of no name":           {file: `{"storage":{"compression_level":"good"}}`, want: "storage.compression_level"},
 		"produces below 0":           {file: `{"http":{"max_produce_in_flight_per_identity":-1}}`, want: "http.max_produce_in_flight_per_identity"},
 		"held below 0":               {file: `{"remotes":{"max_held_bytes":-1}}`, want: "remotes.max_held_bytes"},
 		"held insecure":              {file: `{"security":{"enabled":false},"remotes":{"max_held_bytes":0}}`, want: "security.enabled"},
@@ -113,11 +149,7 @@ func TestErrorsNameTheSetting(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			env := append([]string{}, c.env...)
-			if name != "plaintext raft" && name != "two peers" && name != "self not a peer" {
-				env = append(env, loopback...)
-			}
-			s := Sources{Env: env, Flags: c.flag}
+			s := Sources{Env: c.env, Flags: c.flag}
 			if c.file != "" {
 				s.File = write(t, c.file)
 			}
@@ -130,9 +162,10 @@ func TestErrorsNameTheSetting(t *testing.T) {
 	}
 }
 
-// A letter too many in a variable is told. Settings of storage come by file, and what others named after this program is none of ours.
+// A letter too many in a variable is told. What others named after this program is none of ours.
 func TestVariablesThatAreNoSettings(t *testing.T) {
-	require.Equal(t, []string{"NARAD_REMOTES_ALLOWED_HOST", "NARAD_STORAGE_CODEC"}, Unread([]string{
+	require.Equal(t, []string{"NARAD_REMOTES_ALLOWED_HOST"}, Unread([]string{
+		"NARAD_TOPIC=orders", "NARAD_CLUSTER_SERVICE_HOST=10.0.0.1", "NARAD_HTTP_PORT=tcp://10.0.0.1:7942", "NARAD_HTTP_PORT_7942_TCP_PROTO=tcp",
 		"NARAD_REMOTES_ALLOWED_HOST=a.example", "NARAD_REMOTES_ALLOWED_HOSTS=a.example", "NARAD_STORAGE_CODEC=zstd", "NARAD_NODE_ID=a", "NARAD_DATA_DIR=b",
 		"NARAD_CLUSTER_SECRET=x", "NARAD_CLUSTER_SECRET_PREVIOUS=y", "NARAD_ADMIN_PASSWORD=z", "NARAD_ADDR=:1", "NARAD_SERVICE_HOST=10.0.0.1", "HOME=/",
 	}))
@@ -159,7 +192,7 @@ func TestMistakesOfTheFileHaveTheirPlace(t *testing.T) {
 		"{\"storage\": {\"data_dir\": \"Caf\xe9\"}}":                   `line 1, column 30: is not in UTF-8 but in Windows-1252`,
 	} {
 		path := write(t, text)
-		_, err := Load(Sources{File: path, Env: loopback})
+		_, err := Load(Sources{File: path})
 		require.Error(t, err, text)
 		require.Contains(t, strings.ReplaceAll(err.Error(), path, "narad.json"), want)
 	}
@@ -172,7 +205,7 @@ func TestTheFileIsReadHoweverItWasSaved(t *testing.T) {
 		wide = binary.LittleEndian.AppendUint16(wide, u)
 	}
 	for _, saved := range []string{text, "\ufeff" + text, string(wide), string(wide[2:])} {
-		c, err := Load(Sources{File: write(t, saved), Env: loopback})
+		c, err := Load(Sources{File: write(t, saved)})
 		require.NoError(t, err)
 		require.Equal(t, "данные", c.Storage.DataDir)
 	}
@@ -186,9 +219,8 @@ func TestFileThatIsNotThere(t *testing.T) {
 func TestDefaultsSurviveAFile(t *testing.T) {
 	body, err := json.Marshal(Default())
 	require.NoError(t, err)
-	c, err := Load(Sources{File: write(t, string(body)), Env: loopback})
+	c, err := Load(Sources{File: write(t, string(body))})
 	require.NoError(t, err)
-	c.Cluster.Addr = Default().Cluster.Addr
 	require.Equal(t, Default(), c)
 }
 

@@ -15,8 +15,11 @@ import (
 	"narad.example/narad/textfile"
 )
 
-// loadFile lays a file over the settings. Nothing that stands in it is passed over: what is no setting or is given twice is an error.
-func loadFile(path string, fields map[string]reflect.Value) error {
+// file lays a file over the settings. Nothing that stands in it is passed over: what is no setting or is given twice is an error.
+func (l layers) file(path string) error {
+	if path == "" {
+		return nil
+	}
 	wrong := func(why string) error { return &SettingError{Setting: "--config", Origin: path, Why: why} }
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -36,7 +39,8 @@ func loadFile(path string, fields map[string]reflect.Value) error {
 	if err != nil {
 		return wrong(textfile.At(text, 0, "wants one object with a block for each kind of settings").Error())
 	}
-	seen := map[string]bool{}
+	var mistakes []error
+	seen, set := map[string]bool{}, l.layer()
 	for _, block := range blocks {
 		at := func(m member) string { return fmt.Sprintf("%s:%d", path, textfile.At(text, m.offset, "").Line) }
 		if seen[block.name] {
@@ -49,19 +53,14 @@ func loadFile(path string, fields map[string]reflect.Value) error {
 		}
 		for _, m := range keys {
 			name := block.name + "." + m.name
-			f, ok := fields[name]
-			switch {
-			case !ok:
-				return &SettingError{Setting: name, Origin: at(m), Why: "there is no such setting" + meant(name, fields)}
-			case seen[name]:
+			if seen[name] {
 				return &SettingError{Setting: name, Origin: at(m), Why: "stands there twice"}
-			case json.Unmarshal(m.value, f.Addr().Interface()) != nil:
-				return &SettingError{Setting: name, Origin: at(m), Why: "wants " + kindName(f)}
 			}
 			seen[name] = true
+			mistakes = append(mistakes, set(name, at(m), fromJSON(name, m.value)))
 		}
 	}
-	return nil
+	return errors.Join(mistakes...)
 }
 
 // member is one member of an object; offset is where its value stands in the file.

@@ -1,7 +1,9 @@
 package config
 
 import (
+	"cmp"
 	"encoding"
+	"errors"
 	"fmt"
 	"maps"
 	"reflect"
@@ -15,30 +17,59 @@ type Sources struct {
 	File  string            // path of a JSON file, empty for none
 	Env   []string          // as os.Environ
 	Flags map[string]string // by setting, such as "http.addr"; only those that were given
+
+	// NodeID names a node that no layer names, given the other settings. The default stays if it is nil or returns no valid ID.
+	NodeID func(*Config) string
 }
 
 // Load lays the sources over the defaults and validates the whole.
 func Load(s Sources) (Config, error) {
 	c := Default()
-	fields := settings(&c)
-	if s.File != "" {
-		if err := loadFile(s.File, fields); err != nil {
-			return c, err
-		}
-	}
-	if err := loadEnv(s.Env, fields); err != nil {
+	l := layers{fields: settings(&c), origins: map[string]string{}}
+	if err := errors.Join(l.file(s.File), l.environment(s.Env), l.flags(s.Flags)); err != nil {
 		return c, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.Flags)) {
-		f, ok := fields[name]
-		if !ok {
-			return c, &SettingError{Setting: name, Origin: "a flag", Why: "there is no such setting" + meant(name, fields)}
-		}
-		if err := setText(f, s.Flags[name]); err != nil {
-			return c, &SettingError{Setting: name, Origin: "a flag", Why: err.Error()}
+	if l.origins["cluster.node_id"] == "" && s.NodeID != nil {
+		if id := s.NodeID(&c); nodeID.MatchString(id) {
+			c.Cluster.NodeID = id
 		}
 	}
-	return c, c.Validate()
+	return c, c.validate(l.origins)
+}
+
+// layers sets the fields of a Config, and remembers where each value came from.
+type layers struct {
+	fields  map[string]reflect.Value
+	origins map[string]string
+}
+
+// layer returns the function that takes the values of the next layer. A setting with two names may have both in one layer if they agree.
+func (l layers) layer() func(name, origin string, read func(reflect.Value) error) error {
+	given := map[string]string{} // by setting, under which name and where
+	return func(name, origin string, read func(reflect.Value) error) error {
+		f, known := l.fields[name]
+		if !known {
+			return &SettingError{Setting: name, Origin: origin, Why: "there is no such setting" + meant(name, l.fields)}
+		}
+		before := f.Interface()
+		if err := read(f); err != nil {
+			return &SettingError{Setting: name, Origin: origin, Why: err.Error()}
+		}
+		setting := cmp.Or(aliases[name], name)
+		if first, twice := given[setting]; twice && !reflect.DeepEqual(before, f.Interface()) {
+			return &SettingError{Setting: name, Origin: origin, Why: "differs from " + first + ", which is the same setting"}
+		}
+		given[setting], l.origins[setting] = name+" (from "+origin+")", origin
+		return nil
+	}
+}
+
+func (l layers) flags(flags map[string]string) (err error) {
+	set := l.layer()
+	for _, name := range slices.Sorted(maps.Keys(flags)) {
+		err = errors.Join(err, set(name, "a flag", fromText(name, flags[name])))
+	}
+	return err
 }
 
 // Names are all settings, such as http.addr, sorted.
@@ -55,65 +86,10 @@ func settings(c *Config) map[string]reflect.Value {
 			out[block+"."+v.Type().Field(j).Tag.Get("json")] = v.Field(j)
 		}
 	}
+	for alias, name := range aliases {
+		out[alias] = out[name]
+	}
 	return out
-}
-
-// exceptions are the two settings of blocks with a short name in the environment.
-var exceptions = map[string]string{"NARAD_NODE_ID": "cluster.node_id", "NARAD_DATA_DIR": "storage.data_dir"}
-
-// variable is the name of a setting in the environment, empty for those of storage that come by file only.
-func variable(setting string) string {
-	for short, long := range exceptions {
-		if long == setting {
-			return short
-		}
-	}
-	if strings.HasPrefix(setting, "storage.") {
-		return ""
-	}
-	return "NARAD_" + strings.ToUpper(strings.ReplaceAll(setting, ".", "_"))
-}
-
-// Unread lists the variables of an environment that are named like settings and are none, such as one with a letter too many. They do not stop
-// a start, since whoever runs a node may have variables of his own.
-func Unread(env []string) (names []string) {
-	known, blocks := map[string]bool{}, map[string]bool{}
-	for _, name := range secretNames {
-		known[name] = true
-	}
-	for setting := range settings(new(Config)) {
-		block, _, _ := strings.Cut(setting, ".")
-		known[variable(setting)], blocks[strings.ToUpper(block)] = true, true
-	}
-	for _, kv := range env {
-		name, _, _ := strings.Cut(kv, "=")
-		rest, ours := strings.CutPrefix(name, "NARAD_")
-		if block, _, _ := strings.Cut(rest, "_"); ours && blocks[block] && !known[name] {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-func loadEnv(env []string, fields map[string]reflect.Value) error {
-	values := map[string]string{}
-	for _, kv := range env {
-		if k, v, ok := strings.Cut(kv, "="); ok && strings.HasPrefix(k, "NARAD_") {
-			values[k] = v
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		key := variable(name)
-		v, ok := values[key]
-		if !ok {
-			continue
-		}
-		if err := setText(fields[name], v); err != nil {
-			return &SettingError{Setting: name, Origin: key, Why: err.Error()}
-		}
-	}
-	return nil
 }
 
 // setText sets a field from text: lists are comma separated.

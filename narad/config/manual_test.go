@@ -10,7 +10,7 @@ import (
 )
 
 // A row of docs/settings.md: a setting, its default and what it means.
-var settingRow = regexp.MustCompile("(?m)^\\| `([a-z]+\\.[a-z0-9_]+)` \\| (?:`([^`|]*)`)? ?\\| [^|]+ \\|$")
+var settingRow = regexp.MustCompile("(?m)^\\| `([a-z]+\\.[a-z0-9_]+)` \\| (?:[a-z, ]*`([^`|]*)`)? ?\\| [^|]+ \\|$")
 
 // The defaults of the manual, laid over nothing, are the defaults of a node, so every setting stands there once and with its own.
 func TestTheManualHasEverySettingWithItsDefault(t *testing.T) {

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -21,9 +22,14 @@ type rule struct {
 	why     string
 }
 
-// Validate checks every setting and the relations between them; the first that fails is returned. It opens nothing but the
+// settingName finds the other settings that the reason of a rule speaks of.
+var settingName = regexp.MustCompile(`[a-z]+\.[a-z_]+`)
+
+// Validate checks every setting and the relations between them, and returns the first mistake of each setting. It opens nothing but the
 // TLS files' names.
-func (c *Config) Validate() error {
+func (c *Config) Validate() error { return c.validate(nil) }
+
+func (c *Config) validate(origins map[string]string) (err error) {
 	rules := slices.Concat(c.httpRules(), c.clusterRules(), c.topicRules(), c.remoteRules(), []rule{
 		{"storage.data_dir", c.Storage.DataDir != "", "must name a folder"},
 		{"storage.consumer_offset_commit_interval_ms", c.Storage.ConsumerOffsetCommitIntervalMS >= 1 && c.Storage.ConsumerOffsetCommitIntervalMS <= 60_000,
@@ -41,12 +47,20 @@ func (c *Config) Validate() error {
 		{"log.level", slices.Contains([]string{"debug", "info", "warn", "error"}, c.Log.Level), "must be debug, info, warn or error"},
 		{"log.format", c.Log.Format == "json" || c.Log.Format == "text", "must be json or text"},
 	})
+	told := map[string]bool{}
 	for _, r := range rules {
-		if !r.holds {
-			return &SettingError{Setting: r.setting, Why: r.why}
+		if r.holds || told[r.setting] {
+			continue
 		}
+		told[r.setting] = true
+		for _, other := range settingName.FindAllString(r.why, -1) {
+			if origins[other] != "" {
+				r.why += "; " + other + " is from " + origins[other]
+			}
+		}
+		err = errors.Join(err, &SettingError{Setting: r.setting, Origin: origins[r.setting], Why: r.why})
 	}
-	return nil
+	return err
 }
 
 func (c *Config) httpRules() []rule {
@@ -65,9 +79,11 @@ func (c *Config) httpRules() []rule {
 		positive("idle_timeout", h.IdleTimeout), positive("shutdown_grace", h.ShutdownGrace),
 		{"http.max_consume_wait", h.MaxConsumeWait > 0 && h.MaxConsumeWait <= h.ShutdownGrace,
 			"must be above 0 and not above http.shutdown_grace (" + time.Duration(h.ShutdownGrace).String() + ")"},
+		{"http.write_timeout", h.WriteTimeout > h.MaxConsumeWait,
+			"must be longer than http.max_consume_wait (" + time.Duration(h.MaxConsumeWait).String() + "), or a consume that waits loses its answer"},
 		{"http.max_header_bytes", h.MaxHeaderBytes >= 4096, "must be at least 4096"},
-		{"http.max_connections", h.MaxConnections >= 1, "must be at least 1"},
-		{"http.max_consume_in_flight_per_identity", h.MaxConsumeInFlightPerUser >= 1, "must be at least 1"},
+		{"http.max_connections", h.MaxConnections >= 0, "must be at least 0, which is off"},
+		{"http.max_consume_in_flight_per_identity", h.MaxConsumeInFlightPerUser >= 0, "must be at least 0, which is off"},
 		{"http.max_produce_in_flight_per_identity", h.MaxProduceInFlightPerUser >= 0, "must be at least 0, which is off"},
 		{"http.max_batch_body_bytes_in_flight", h.MaxBatchBodyBytesInFlight >= 16<<20, "must be at least 16777216, one whole body"},
 	}
@@ -85,8 +101,8 @@ func (c *Config) clusterRules() []rule {
 		{"cluster.raft_snapshot_interval", cl.RaftSnapshotInterval > 0, "must be above 0"},
 		{"cluster.tls_key_file", (cl.TLSCertFile == "") == (cl.TLSKeyFile == "") && (cl.TLSCertFile == "") == (cl.TLSCAFile == ""),
 			"must be set together with cluster.tls_cert_file and cluster.tls_ca_file"},
-		{"cluster.addr", c.raftGuarded(), "must be a loopback address such as 127.0.0.1:7943 while Raft is not encrypted: " +
-			"to let other nodes in, set cluster.tls_cert_file, cluster.tls_key_file and cluster.tls_ca_file; to try narad, use --dev"},
+		{"cluster.addr", c.raftGuarded(), "needs certificates for Raft between nodes: " +
+			"set cluster.tls_cert_file, cluster.tls_key_file and cluster.tls_ca_file, or security.allow_plaintext_raft"},
 		{"cluster.peers", len(cl.Peers) == 0 || c.Security.Enabled || c.Security.AllowInsecureCluster,
 			"needs security, or security.allow_insecure_cluster"},
 	}
@@ -119,17 +135,9 @@ func (cl *Cluster) firstRules(peers map[string]bool) []rule {
 	return rules
 }
 
-// raftGuarded tells whether the way between nodes is encrypted where it has to be.
+// raftGuarded tells whether the way between nodes is encrypted where it has to be. A node without peers does not listen for Raft.
 func (c *Config) raftGuarded() bool {
-	if !c.Security.Enabled || c.Security.AllowPlaintextRaft || c.Cluster.TLSCertFile != "" {
-		return true
-	}
-	host, _, err := net.SplitHostPort(c.Cluster.Addr)
-	if err != nil || len(c.Cluster.Peers) > 0 {
-		return false
-	}
-	ip, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && ip.IsLoopback()
+	return len(c.Cluster.Peers) == 0 || !c.Security.Enabled || c.Security.AllowPlaintextRaft || c.Cluster.TLSCertFile != ""
 }
 
 func (c *Config) topicRules() []rule {

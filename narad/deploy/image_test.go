@@ -24,7 +24,7 @@ func TestTheImageRuns(t *testing.T) {
 		return strings.TrimSpace(run(t, "", nil, "docker", "inspect", "-f", "{{"+field+"}}", name))
 	}
 	require.True(t, waitFor(func() bool { return state(".State.Health.Status") == "healthy" }), "it is not healthy")
-	require.Equal(t, "65534:65534", state(".Config.User"))
+	require.Equal(t, "10001:10001", state(".Config.User"))
 	require.Equal(t, "/var/lib/narad", state("(index .Mounts 0).Destination"))
 
 	narad := func(args ...string) string {

@@ -112,7 +112,7 @@ func dialled(t *testing.T, g *greeter, first []byte) (got []byte, err error) {
 	return got[:n], err
 }
 
-// Bytes that are no hello pass while the cluster has no ID, as a release before it sends them, and end the connection afterwards; so do a hello
+// Bytes that are no hello end the connection, whether the cluster has an ID or not; so do a hello
 // that does not decode, one that is too long and one that never ends.
 //
 // covers: cluster-heals, no-change-older-nodes-miss
@@ -120,9 +120,8 @@ func TestAConnectionWithoutAHello(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var strange []error
 		g := &greeter{node: "one", log: slog.New(slog.DiscardHandler), strangers: func(err error) { strange = append(strange, err) }}
-		got, err := dialled(t, g, []byte{1, 2, 3})
-		require.NoError(t, err)
-		require.Equal(t, []byte{1, 2, 3}, got)
+		_, err := dialled(t, g, []byte{1, 2, 3})
+		require.ErrorIs(t, err, io.EOF)
 		for _, bad := range []string{"NRDX\x00\x02{}", "NRD\x01\x00\x02{}", "NRD\x01\xff\xff", "NRD\x01\x00\x09{\"node\":7"} {
 			_, err = dialled(t, g, []byte(bad))
 			require.ErrorIs(t, err, io.EOF, hex.EncodeToString([]byte(bad)))
@@ -131,14 +130,14 @@ func TestAConnectionWithoutAHello(t *testing.T) {
 		_, err = dialled(t, g, []byte("NRD\x01\x00\x40{"))
 		require.ErrorIs(t, err, io.EOF)
 		require.Equal(t, greetTimeout, time.Since(start))
-		require.Empty(t, strange)
+		require.Len(t, strange, 1)
 
 		g.learn("a")
 		g.learn("b")
 		require.Equal(t, "a", g.known())
 		_, err = dialled(t, g, []byte{1, 2, 3})
 		require.ErrorIs(t, err, io.EOF)
-		require.Len(t, strange, 1)
+		require.Len(t, strange, 2)
 		require.ErrorIs(t, strange[0], errNoHello)
 	})
 }

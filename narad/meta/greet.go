@@ -39,6 +39,8 @@ type hello struct {
 	Node    string `json:"node"`
 	To      string `json:"to,omitempty"`      // of a dialer: whom it looks for
 	Refused string `json:"refused,omitempty"` // of an answer, why
+	Asks    bool   `json:"asks,omitempty"`    // of a dialer: it wants the answer and nothing of Raft
+	RPC     string `json:"rpc,omitempty"`     // of the answer to that: the address of the node RPC
 }
 
 // The words of a refusal.
@@ -49,9 +51,10 @@ const (
 )
 
 // greeter compares who is at the other end of a Raft connection with who should be. A cluster's ID is compared when both ends know one: a
-// node that joins knows none yet. Once a node knows its cluster's ID every member greets, and it takes no connection without a hello.
+// node that joins knows none yet. No connection is taken or made without a hello, which keeps the Raft of Narad 2.x away.
 type greeter struct {
 	node      string
+	rpc       string
 	log       *slog.Logger
 	strangers func(error)
 	servers   atomic.Pointer[raft.Raft] // nil while Raft starts
@@ -150,7 +153,7 @@ func (l *greeted) Accept() (net.Conn, error) {
 	return &incoming{Conn: c, by: l.by}, nil
 }
 
-// Dial connects and greets. While the cluster has no ID the other end may be of a release that knows no hello, and is dialled again without.
+// Dial connects and greets.
 func (l *greeted) Dial(a raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	c, err := l.StreamLayer.Dial(a, timeout)
 	if err != nil {
@@ -161,15 +164,19 @@ func (l *greeted) Dial(a raft.ServerAddress, timeout time.Duration) (net.Conn, e
 		return c, nil
 	}
 	_ = c.Close()
-	var slow net.Error
-	strange := errors.Is(err, ErrOtherCluster) || errors.Is(err, ErrOtherNode) || errors.Is(err, ErrNoMember)
-	if strange {
+	if errors.Is(err, ErrOtherCluster) || errors.Is(err, ErrOtherNode) || errors.Is(err, ErrNoMember) {
 		l.by.refuse(err)
 	}
-	if strange || l.by.known() != "" || errors.Is(err, errNoHello) || errors.As(err, &slow) && slow.Timeout() {
-		return nil, err
+	return nil, err
+}
+
+// AskRPC asks the node at the other end of a new Raft connection for the address of its node RPC. An earlier release names none.
+func AskRPC(c io.ReadWriter, node string, f Folder) (string, error) {
+	if err := (&hello{Cluster: f.Cluster, Node: node, Asks: true}).write(c); err != nil {
+		return "", err
 	}
-	return l.StreamLayer.Dial(a, timeout)
+	answer, err := readHello(c)
+	return answer.RPC, err
 }
 
 var errNoHello = errors.New("meta: no hello of a node")
@@ -233,7 +240,7 @@ func (c *incoming) Read(b []byte) (int, error) {
 	return c.Conn.Read(b)
 }
 
-// open answers a hello, and returns what was read behind it; of a dialer that knows none, all that was read. It reads what is there at once,
+// open answers a hello, and returns what was read behind it. It reads what is there at once,
 // since a connection that is closed over bytes that nobody read ends in a reset. Whoever dials speaks at once, so that silence ends it as well;
 // with TLS that bounds the handshake, which comes first.
 func (c *incoming) open() ([]byte, error) {
@@ -247,10 +254,8 @@ func (c *incoming) open() ([]byte, error) {
 	}
 	first = first[:n]
 	if first[0] != opening[0] {
-		if c.by.known() == "" {
-			return first, c.SetDeadline(time.Time{})
-		}
-		err = fmt.Errorf("%w: %s is of a release that the cluster has left behind: upgrade it", errNoHello, c.RemoteAddr())
+		err = fmt.Errorf("%w: %s is no node, or of a release such as 2.x that cannot share a cluster with this one: see cluster.peers of both",
+			errNoHello, c.RemoteAddr())
 		c.by.refuse(err)
 		return nil, err
 	}
@@ -258,6 +263,9 @@ func (c *incoming) open() ([]byte, error) {
 	h, err := readHello(io.MultiReader(read, c.Conn))
 	if err != nil {
 		return nil, err
+	}
+	if h.Asks {
+		return nil, errors.Join(io.EOF, (&hello{Node: c.by.node, RPC: c.by.rpc}).write(c.Conn))
 	}
 	answer := hello{Cluster: c.by.known(), Node: c.by.node, Refused: c.by.judge(h)}
 	if err = answer.write(c.Conn); err != nil {

@@ -22,6 +22,7 @@ type Options struct {
 	Dir        string           // bbolt and the snapshots live here; made when absent
 	Bootstrap  []Server         // the first configuration, this node included; used only while there is no state. None waits to be added
 	Transport  raft.StreamLayer // nil only for a cluster of this one node
+	RPCAddr    string           // what AskRPC is answered
 	Forward    Forwarder        // nil only for a cluster of this one node
 	Logger     *slog.Logger
 	Strangers  func(error)   // told of each Raft connection that was refused because of who is at its other end; may be nil
@@ -109,8 +110,8 @@ func start(o Options, bolt *raftboltdb.BoltStore) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.greeter = &greeter{node: o.NodeID, cluster: cluster, log: o.Logger, strangers: o.Strangers}
-	if s.fsm.newest >= TypeNameCluster { // an older release writes nothing down and greets nobody
+	s.greeter = &greeter{node: o.NodeID, rpc: o.RPCAddr, cluster: cluster, log: o.Logger, strangers: o.Strangers}
+	if s.fsm.newest >= TypeNameCluster { // an older release writes nothing down
 		if err = remember(bolt, keyNode, o.NodeID); err != nil {
 			return nil, err
 		}
@@ -148,11 +149,7 @@ func (s *Store) transport(o Options) raft.Transport {
 		_, t := raft.NewInmemTransport(addr)
 		return t
 	}
-	layer := o.Transport
-	if s.fsm.newest >= TypeNameCluster {
-		layer = &greeted{StreamLayer: layer, by: s.greeter}
-	}
-	s.streams = newStreams(layer)
+	s.streams = newStreams(&greeted{StreamLayer: o.Transport, by: s.greeter})
 	s.reach = &reaching{ending: s.streams.ending, away: make(map[raft.ServerID]absence)}
 	s.reach.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: s.streams, MaxPool: 3, Timeout: 5 * time.Second, Logger: newRaftLog(o.Logger),

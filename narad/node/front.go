@@ -123,7 +123,9 @@ func (f *front) listen(setting, addr string, handler http.Handler, secure *tls.C
 		BaseContext:  func(net.Listener) context.Context { return f.ctx },
 	}
 	at := l.Addr()
-	l = netutil.LimitListener(l, h.MaxConnections)
+	if h.MaxConnections > 0 {
+		l = netutil.LimitListener(l, h.MaxConnections)
+	}
 	if secure != nil {
 		l = tls.NewListener(l, secure)
 	}

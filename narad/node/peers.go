@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -47,40 +46,40 @@ func (m *member) openPeers(ctx context.Context, o *meta.Options, folder meta.Fol
 			m.addr = addr
 		}
 	}
-	m.client = peer.NewClient(peer.ClientOptions{Secret: m.o.Secrets.ClusterSecret, Cluster: m.clusterOf(folder), Dial: m.dial, Observe: m.called})
+	m.client = peer.NewClient(peer.ClientOptions{Secret: m.o.Secrets.PeerSecret(), Cluster: m.clusterOf(folder), Dial: m.dial, Observe: m.called})
 	m.closes("the client of the node RPC", func() error {
 		m.client.Close()
 		return nil
 	})
 	m.nodes.Client, o.Forward = m.client, cluster.NewForwarder(m.client)
-	if err = m.meet(ctx, folder, first(m.id)); err != nil {
+	transport := &stream{dial: m.dial, advertise: m.addr, tls: secure, failed: m.refuse}
+	if err = m.meet(ctx, transport, folder, first(m.id)); err != nil {
 		return err
 	}
-	l, err := m.o.Network.Listen("tcp", c.Addr)
-	if err != nil {
+	if transport.Listener, err = m.o.Network.Listen("tcp", c.Addr); err != nil {
 		return fmt.Errorf("setting cluster.addr: %w", err)
 	}
-	o.Transport = &stream{Listener: l, dial: m.dial, advertise: m.addr, tls: secure, failed: m.refuse}
-	o.Strangers = m.refuse
+	o.Transport, o.Strangers, o.RPCAddr = transport, m.refuse, m.meeting.Own[0]
 	return nil
 }
 
 // meet asks the peers about this node.
-func (m *member) meet(ctx context.Context, folder meta.Folder, first bool) error {
-	own, err := rpcOf(m.addr, "")
+func (m *member) meet(ctx context.Context, transport *stream, folder meta.Folder, first bool) error {
+	own, err := advertisedRPC(&m.cfg.Cluster, m.addr)
 	if err != nil {
 		return err
 	}
+	finder := &rpcFinder{member: m, transport: transport, raftOf: map[string]string{}}
 	m.meeting = &cluster.Meeting{
-		Call: m.client.Call, ID: m.id, Raft: m.addr, Own: []string{own}, Peers: map[string]string{}, Folder: folder, Dir: m.raftDir(), First: first,
+		Call: finder.call, ID: m.id, Raft: m.addr, Own: []string{own}, Peers: map[string]string{}, Folder: folder, Dir: m.raftDir(), First: first,
 	}
 	for id, addr := range m.peers() {
 		reached, err := rpcOf(addr, "")
 		switch {
 		case err != nil:
 		case id != m.id:
-			m.meeting.Peers[id] = reached
-		case reached != own:
+			m.meeting.Peers[id], finder.raftOf[reached] = reached, addr
+		case addr != m.addr:
 			m.meeting.Own = append(m.meeting.Own, reached)
 		}
 	}
@@ -125,7 +124,7 @@ func (m *member) servePeers() error {
 		return fmt.Errorf("setting cluster.rpc_addr: %w", err)
 	}
 	m.beats = cluster.NewHeartbeats(m.id, m.meta, m.client)
-	m.server = peer.NewServer(peer.ServerOptions{Secret: m.o.Secrets.ClusterSecret, Cluster: m.clusterOf(meta.Folder{}), Logger: m.log})
+	m.server = peer.NewServer(peer.ServerOptions{Secret: m.o.Secrets.PeerSecret(), Cluster: m.clusterOf(meta.Folder{}), Logger: m.log})
 	m.server.Handle(cluster.OpPropose, cluster.HandlePropose(m.meta))
 	m.server.Handle(cluster.OpHeartbeat, m.beats.Handle)
 	m.server.Handle(cluster.OpJoin, cluster.HandleJoin(m.meta))
@@ -140,27 +139,11 @@ func (m *member) servePeers() error {
 	m.loops.run("controller", m.controller.Run)
 	if len(m.meta.Servers()) == 0 { // no state, and not one of the first members; one that has left keeps its state and stays away
 		m.loops.run("joining", (&cluster.Joiner{
-			Meta: m.meta, Call: m.client.Call, ID: m.id, Addr: m.addr, Peers: slices.Sorted(maps.Values(m.meeting.Peers)), Logger: m.log,
+			Meta: m.meta, Call: m.meeting.Call, ID: m.id, Addr: m.addr, Peers: slices.Sorted(maps.Values(m.meeting.Peers)), Logger: m.log,
 		}).Run)
 	}
 	m.register(meta.Member{ID: m.id, RaftAddr: m.addr, RPCAddr: m.meeting.Own[0]})
 	return nil
-}
-
-// rpcOf is the address of the node RPC: the setting, or the port above Raft's.
-func rpcOf(raftAddr, setting string) (string, error) {
-	if setting != "" {
-		return setting, nil
-	}
-	host, port, err := net.SplitHostPort(raftAddr)
-	if err != nil {
-		return "", fmt.Errorf("setting cluster.addr: %w", err)
-	}
-	p, err := strconv.Atoi(port)
-	if err != nil {
-		return "", fmt.Errorf("setting cluster.addr: %w", err)
-	}
-	return net.JoinHostPort(host, strconv.Itoa(p+1)), nil
 }
 
 // aroundEvery is between two questions of a node that hears no leader.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -39,7 +38,7 @@ var (
 // maxPassword is what bcrypt takes.
 const maxPassword = 72
 
-// prepare checks what can be checked before anything is touched: secrets, the outbound lists, TLS files.
+// prepare checks what can be checked before anything is touched: secrets, the outbound lists, the folder's release, TLS files.
 func (n *Node) prepare(context.Context) (err error) {
 	if n.remote.keys, err = vault.NewKeys(n.o.Secrets.ClusterSecret, n.o.Secrets.PreviousSecret); err != nil {
 		return err
@@ -53,6 +52,9 @@ func (n *Node) prepare(context.Context) (err error) {
 	r := n.cfg.Remotes
 	if n.remote.guard, err = outbound.NewGuard(r.AllowedPorts, r.AllowedHosts, r.AllowAddresses); err != nil {
 		return fmt.Errorf("settings remotes.*: %w", err)
+	}
+	if err = n.checkRelease(); err != nil {
+		return err
 	}
 	if h := n.cfg.HTTP; h.TLSCertFile != "" {
 		n.front.certs, err = newCertificates(h.TLSCertFile, h.TLSKeyFile)
@@ -80,8 +82,7 @@ func (s *site) lockFolder(context.Context) error {
 // checkMetadata refuses a single node whose data folder holds topics and no metadata: it would begin as a new cluster, and
 // delete the topics, which nobody there knows.
 func (s *site) checkMetadata() error {
-	log := filepath.Join(s.raftDir(), "raft.db")
-	if info, err := os.Stat(log); !s.single() || err == nil && info.Size() > 0 {
+	if !s.single() || s.hasMetadata() {
 		return nil
 	}
 	topics, err := s.o.FS.ReadDir(s.topicsDir())
@@ -89,7 +90,7 @@ func (s *site) checkMetadata() error {
 		return fmt.Errorf("setting storage.data_dir: %w", err)
 	}
 	if len(topics) > 0 {
-		return fmt.Errorf("setting storage.data_dir: %w: bring %s back, or name another folder", errNoMetadata, log)
+		return fmt.Errorf("setting storage.data_dir: %w: bring %s back, or name another folder", errNoMetadata, s.raftLog())
 	}
 	return nil
 }
@@ -115,7 +116,7 @@ func (n *Node) openPartitions(context.Context) error {
 	n.closes("the partitions", store.Close)
 	n.owned = &owned{site: n.site, store: store}
 	queues := queue.NewManager(queue.Options{
-		CommitInterval: time.Duration(n.cfg.Storage.ConsumerOffsetCommitIntervalMS) * time.Millisecond,
+		CommitInterval: time.Duration(n.cfg.Storage.ConsumerOffsetCommitIntervalMS) * time.Millisecond * 9 / 10, // the rest is for writing
 		Topics:         n.owned, Store: store, FS: n.o.FS, Logger: n.log, Metrics: queueObserver{n.metrics},
 		OnDamage: n.metrics.Broker.Errors.WithLabelValues("queue", "damaged").Inc,
 	})
@@ -210,6 +211,7 @@ func (n *Node) openAccess(ctx context.Context) error {
 		n.status.loggedIn.Store(true)
 		return nil
 	}
+	n.loops.run("admin password", n.compareAdminPassword)
 	if !n.single() {
 		n.loops.run("root admin", n.ensureRoot)
 		return nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"net/http/pprof"
 	"sync/atomic"
@@ -39,7 +40,7 @@ func (n *Node) serve(context.Context) error {
 		Producer: n.here.Ingress, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, n.metrics.Topics},
 		Health: n, Audit: audit.New(n.log), Logger: n.log, Older: n.o.Older,
 		Limits: api.Limits{
-			BatchBytesInFlight: h.MaxBatchBodyBytesInFlight, ConsumesPerIdentity: h.MaxConsumeInFlightPerUser,
+			BatchBytesInFlight: h.MaxBatchBodyBytesInFlight, ConsumesPerIdentity: cmp.Or(h.MaxConsumeInFlightPerUser, math.MaxInt),
 			ProducesPerIdentity: h.MaxProduceInFlightPerUser,
 			ConsumeWait:         time.Duration(h.MaxConsumeWait), HeaderBytes: h.MaxHeaderBytes,
 		},

@@ -15,6 +15,7 @@ import (
 	"io"
 	"math/big"
 	"net"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc/credentials"
@@ -167,30 +168,42 @@ func (p *proof) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 	return p.done(session{c, below}, err)
 }
 
+// provenBy returns the secret as the client holds it: one that was made from a file has a line end, which does not make it another secret.
+func (p *proof) provenBy(got []byte, c *tls.Conn) ([]byte, error) {
+	bare := strings.TrimRight(string(p.secret), "\r\n")
+	for _, held := range []string{string(p.secret), bare, bare + "\n", bare + "\r\n", bare + "\r"} {
+		want, err := prove([]byte(held), roleClient, c)
+		if err != nil {
+			return nil, err
+		}
+		if hmac.Equal(got, want) {
+			return []byte(held), nil
+		}
+	}
+	return nil, ErrSecret
+}
+
 func (p *proof) answer(c *tls.Conn) error {
 	if err := c.HandshakeContext(context.Background()); err != nil {
 		return fmt.Errorf("tls: %w", err)
 	}
-	want, err := prove(p.secret, roleClient, c)
-	if err != nil {
-		return err
-	}
 	got := make([]byte, sha256.Size)
-	if _, err = io.ReadFull(c, got); err != nil {
+	if _, err := io.ReadFull(c, got); err != nil {
 		return fmt.Errorf("read the proof: %w", err)
 	}
+	secret, err := p.provenBy(got, c)
 	answer := make([]byte, 1+sha256.Size)
 	answer[0] = refused
-	if !hmac.Equal(got, want) {
+	if err != nil {
 		// The verdict is only there for a clear error at the other end, so a failed write changes nothing.
 		_, _ = c.Write(answer)
-		return ErrSecret
+		return err
 	}
 	other := p.compare(c)
 	if other != nil && !errors.Is(other, ErrCluster) {
 		return other
 	}
-	mine, err := prove(p.secret, roleServer, c)
+	mine, err := prove(secret, roleServer, c)
 	if err != nil {
 		return err
 	}

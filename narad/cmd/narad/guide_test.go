@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -51,17 +50,13 @@ func TestTheGuideHasEveryLinkState(t *testing.T) {
 }
 
 func TestTheGuideNamesSettingsThatExist(t *testing.T) {
-	raw, err := json.Marshal(config.Default())
-	require.NoError(t, err)
-	var blocks map[string]map[string]any
-	require.NoError(t, json.Unmarshal(raw, &blocks))
 	named := regexp.MustCompile("`([a-z]+)\\.([a-z_]+)").FindAllStringSubmatch(guide(t), -1)
 	require.NotEmpty(t, named)
 	for _, m := range named {
-		exists := false
-		for key := range blocks[m[1]] {
-			exists = exists || key == m[2] || strings.HasSuffix(m[2], "_") && strings.HasPrefix(key, m[2]) // cluster.tls_*
-		}
+		name := m[1] + "." + m[2]
+		exists := slices.ContainsFunc(config.Names(), func(setting string) bool {
+			return setting == name || strings.HasSuffix(name, "_") && strings.HasPrefix(setting, name) // cluster.tls_*
+		})
 		require.True(t, exists, m[0])
 	}
 	require.Empty(t, config.Unread(regexp.MustCompile(`NARAD_[A-Z_]*[A-Z]`).FindAllString(guide(t), -1)))

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"narad.example/narad/config"
 	"narad.example/narad/node"
@@ -27,78 +27,105 @@ var serveFlags = []struct{ flag, setting, help string }{
 	{"pprof-addr", "http.pprof_addr", "address of the profiles, empty for none"},
 }
 
-func serveCommand() *cobra.Command {
+// serving is `narad serve` or `narad server start`.
+type serving struct {
+	file              string
+	port, clusterPort uint16
+	check, dev        bool
+}
+
+func (s *serving) command(name string) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "serve", Short: "Run a node", Args: cobra.NoArgs,
+		Use: name, Short: "Run a node", Args: cobra.NoArgs, RunE: s.run,
 		Long: "Run a node. Settings come from their defaults, the file of --config, NARAD_<BLOCK>_<KEY> and flags, the later over\n" +
 			"the earlier. Secrets come from NARAD_ADMIN_PASSWORD and NARAD_CLUSTER_SECRET alone.",
 	}
-	file := cmd.Flags().String("config", "", "a JSON file of settings")
-	port := cmd.Flags().String("port", "", "port of the API, on every address")
-	clusterPort := cmd.Flags().String("cluster-port", "", "port of Raft, on every address")
-	values := map[string]*string{}
-	for _, f := range serveFlags {
-		values[f.setting] = cmd.Flags().String(f.flag, "", f.help)
-	}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		flags := map[string]string{}
-		if *port != "" {
-			flags["http.addr"] = net.JoinHostPort("", *port)
-		}
-		if *clusterPort != "" {
-			flags["cluster.addr"] = net.JoinHostPort("", *clusterPort)
-		}
-		for _, f := range serveFlags {
-			if cmd.Flags().Changed(f.flag) {
-				flags[f.setting] = *values[f.setting]
-			}
-		}
-		c, err := config.Load(config.Sources{File: *file, Env: os.Environ(), Flags: flags})
-		if err != nil {
-			return err
-		}
-		if names := config.Unread(os.Environ()); len(names) > 0 {
-			logger(c.Log, cmd.OutOrStdout()).Warn("variables of the environment that are no settings", "names", names)
-		}
-		return serve(cmd.Context(), c, config.SecretsFrom(os.Environ()), cmd.OutOrStdout())
+	f := cmd.Flags()
+	f.StringVar(&s.file, "config", "", "a JSON file of settings")
+	f.Uint16Var(&s.port, "port", 7942, "port of the API, on every address; --addr overrides it")
+	f.Uint16Var(&s.clusterPort, "cluster-port", 7943, "port of Raft, on every address")
+	f.BoolVar(&s.check, "check", false, "say what is wrong with the settings, and start nothing")
+	for _, flag := range serveFlags {
+		f.String(flag.flag, "", flag.help)
 	}
 	return cmd
 }
 
-// serverCommand is `narad server`, whose start is a node for development: loopback, security off, data in the home folder.
+func serveCommand() *cobra.Command { return new(serving).command("serve") }
+
 func serverCommand(asking ...*cobra.Command) *cobra.Command {
-	server := &cobra.Command{Use: "server", Short: "Report the state of a cluster, or run a node for development"}
-	start := &cobra.Command{Use: "start", Short: "Start a node", Args: cobra.NoArgs}
-	dev := start.Flags().Bool("dev", false, "loopback, security off")
-	port := start.Flags().Uint16("port", 7942, "port of the API; Raft and node RPC have the next two")
-	start.RunE = func(cmd *cobra.Command, _ []string) error {
-		if !*dev {
-			return cmd.Help()
-		}
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return err
-		}
-		c := config.Default()
-		c.HTTP.Addr, c.Cluster.Addr = fmt.Sprintf("127.0.0.1:%d", *port), fmt.Sprintf("127.0.0.1:%d", int(*port)+1)
-		c.Storage.DataDir = filepath.Join(home, ".narad", "data")
-		c.Security.Enabled = false
-		c.Log.Format = "text"
-		if err := c.Validate(); err != nil {
-			return err
-		}
-		return serve(cmd.Context(), c, config.SecretsFrom(os.Environ()), cmd.OutOrStdout())
+	var s serving
+	start := s.command("start")
+	start.Flags().BoolVar(&s.dev, "dev", false, "for development: loopback, security off, data in ~/.narad/data, no settings from the environment")
+	for _, beyondLoopback := range []string{"config", "addr", "cluster-port", "pprof-addr"} {
+		start.MarkFlagsMutuallyExclusive("dev", beyondLoopback)
 	}
+	server := &cobra.Command{Use: "server", Short: "Run a node, or report the state of a cluster"}
 	server.AddCommand(start)
 	server.AddCommand(asking...)
 	return server
 }
 
-// serve runs a node until ctx ends, then stops it gracefully.
-func serve(ctx context.Context, c config.Config, secrets config.Secrets, out io.Writer) error {
-	n, err := node.Start(ctx, node.Options{
-		Config: c, Secrets: secrets, Network: node.OSNetwork{}, FS: vfs.OS(), Logger: logger(c.Log, out), Older: older(),
-	})
+func (s *serving) settings(f *pflag.FlagSet) (config.Config, error) {
+	flags, env := map[string]string{}, os.Environ()
+	if f.Changed("port") {
+		flags["http.addr"] = fmt.Sprint(":", s.port)
+	}
+	if f.Changed("cluster-port") {
+		flags["cluster.addr"] = fmt.Sprint(":", s.clusterPort)
+	}
+	if s.dev {
+		home, err := os.UserHomeDir()
+		if err != nil && !f.Changed("data-dir") {
+			return config.Config{}, fmt.Errorf("name a folder with --data-dir: %w", err)
+		}
+		env, flags = nil, map[string]string{
+			"http.addr": fmt.Sprint("127.0.0.1:", s.port), "cluster.addr": fmt.Sprint("127.0.0.1:", s.port+1),
+			"storage.data_dir": filepath.Join(home, ".narad", "data"), "security.enabled": "false", "log.format": "text",
+		}
+	}
+	for _, flag := range serveFlags {
+		if given := f.Lookup(flag.flag); given.Changed {
+			flags[flag.setting] = given.Value.String()
+		}
+	}
+	return config.Load(config.Sources{File: s.file, Env: env, Flags: flags, NodeID: func(c *config.Config) string {
+		host, _ := os.Hostname()                  // without one the default stays
+		if s.check && len(c.Cluster.Peers) == 0 { // any ID will do, and a node that runs holds the folder
+			return host
+		}
+		return node.DefaultID(c, host)
+	}})
+}
+
+const banner = `dev mode: auth OFF, bound to loopback only, data in %s
+Try, in another terminal:
+  narad --server %[2]s topic add demo
+  narad --server %[2]s pub demo '{"hello":"world"}'
+  narad --server %[2]s sub demo
+`
+
+// run runs a node until the context ends, then stops it gracefully.
+func (s *serving) run(cmd *cobra.Command, _ []string) error {
+	c, err := s.settings(cmd.Flags())
+	if err != nil {
+		return err
+	}
+	ctx, out := cmd.Context(), cmd.OutOrStdout()
+	o := node.Options{
+		Config: c, Secrets: config.SecretsFrom(os.Environ()), Network: node.OSNetwork{}, FS: vfs.OS(), Logger: logger(c.Log, out), Older: older(),
+	}
+	if s.check {
+		if err = node.Check(ctx, o); err == nil {
+			_, err = fmt.Fprintln(out, "the settings are valid")
+		}
+		return err
+	}
+	if s.dev {
+		cmd.PrintErrf(banner, c.Storage.DataDir, c.HTTP.Addr)
+	}
+	limitMemory(os.DirFS("/"), o.Logger)
+	n, err := node.Start(ctx, o)
 	if err != nil {
 		return err
 	}

@@ -3,8 +3,8 @@ FROM scratch
 COPY narad /narad
 COPY narad.json /etc/narad/narad.json
 COPY certs /etc/ssl/certs
-COPY --chown=65534:65534 data /var/lib/narad
-USER 65534:65534
+COPY --chown=10001:10001 data /var/lib/narad
+USER 10001:10001
 VOLUME /var/lib/narad
 EXPOSE 7942 7943 7944
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["/narad", "server", "health"]
