@@ -115,7 +115,8 @@ func ofOwners(parent *meta.Topic, answers map[string]cursorsAnswer) (reports []f
 	return reports
 }
 
-// Listing folds the reports of all owners, within the time that a silent one is waited for; its partitions are unknown.
+// Listing folds the reports of all owners, within the time that a silent one is waited for; its partitions are unknown. The lag includes what waits in
+// the ingress of any member. Backlogs are read before cursors, so a record that is committed in between counts twice instead of not at all.
 func (n *Nodes) Listing(ctx context.Context, parent string, partitions bool) (wire.Children, error) {
 	t, _ := n.Meta.Topic(parent)
 	var names []string
@@ -123,12 +124,30 @@ func (n *Nodes) Listing(ctx context.Context, parent string, partitions bool) (wi
 		names = append(names, c.Name)
 	}
 	byChild := map[string][]fanout.CursorStats{}
+	var backlog link.BacklogReport
 	if len(names) > 0 {
-		for _, r := range n.reports(ctx, &t, t.Nodes, names...) {
+		backlog = n.Backlog(ctx, t)
+		owners := slices.DeleteFunc(slices.Clone(t.Nodes), func(id string) bool { return slices.Contains(backlog.NotAnswering, id) })
+		for _, r := range n.reports(ctx, &t, owners, names...) {
 			byChild[r.Child] = append(byChild[r.Child], r)
 		}
 	}
-	return fanout.List(n.Meta.State, parent, partitions, func(child string) []fanout.CursorStats { return byChild[child] }, n.Now())
+	l, err := fanout.List(n.Meta.State, parent, partitions, func(child string) []fanout.CursorStats { return byChild[child] }, n.Now())
+	for i := range l.Children {
+		addBacklog(&l.Children[i], backlog)
+	}
+	return l, err
+}
+
+// addBacklog adds to a child's lag the records that were accepted and are not in the parent yet.
+func addBacklog(e *wire.ChildEntry, backlog link.BacklogReport) {
+	for _, records := range backlog.Nodes {
+		e.LagMessages += records
+	}
+	e.LagComplete = e.LagComplete && len(backlog.NotAnswering) == 0
+	if e.RemoteEntry != nil {
+		e.SourceDrained = e.SourceDrained && e.LagComplete && e.LagMessages == 0
+	}
 }
 
 // Lag folds the cursors of every owner; a partition without a report of this attach leaves it incomplete.
