@@ -141,6 +141,17 @@ func (s *Store) ProposeLocal(ctx context.Context, data []byte) (uint64, error) {
 			return 0, err
 		}
 	}
+	if givesSchemas(e) != "" {
+		select {
+		case s.turn <- struct{}{}: // two at once would both be admitted to the last free bytes
+			defer func() { <-s.turn }()
+		case <-ctx.Done():
+			return 0, wire.Refuse(wire.Unavailable, "another change is under way; try again").After(time.Second)
+		}
+		if p := s.admitSchemas(e); p != nil {
+			return 0, p
+		}
+	}
 	if !s.enter() {
 		return 0, ErrNotLeader
 	}

@@ -173,3 +173,49 @@ func TestSchemasWaitForEveryMember(t *testing.T) {
 		require.ErrorIs(t, err, ErrUndecodable)
 	})
 }
+
+// What the leader does not admit is applied all the same when it stands in a log.
+//
+// covers: schemas-hold, limits-answer-clearly
+func TestWhichSchemasAreAdmitted(t *testing.T) {
+	b, body := newBook(t), make([]byte, 256<<10)
+	do := func(e Entry, refusal string) {
+		t.Helper()
+		if p := b.admitSchemas(e); refusal == "" {
+			require.Nil(t, p)
+		} else {
+			require.NotNil(t, p)
+			require.Equal(t, wire.Conflict, p.Kind)
+			require.Contains(t, p.Text, refusal)
+		}
+		b.do(e)
+	}
+	attach := func(parent, child string, sums ...string) Entry {
+		b.do(CreateTopic{Topic: plain(child)})
+		for i, sum := range sums {
+			b.do(putTo(child, i, sum))
+		}
+		return AttachChild{Parent: parent, ParentID: "id-" + parent, Child: child, ChildID: "id-" + child, Epoch: "e", Offsets: make([]int64, plain(parent).Partitions)}
+	}
+	large := func(base int) Entry {
+		e := putTo("p", base, fmt.Sprint(base))
+		e.Schema.Body = body
+		return e
+	}
+	b.do(CreateTopic{Topic: plain("p")})
+	do(large(0), "")
+	do(large(1), "")
+	do(attach("p", "equal", "0", "1"), "")
+	do(attach("p", "shorter", "1"), "history differs")
+	do(attach("p", "other", "x", "1"), "history differs")
+	for i := 2; i < 16; i++ {
+		do(large(i), "")
+	}
+	for i := range 60 { // then 64 topics have 4 MiB each
+		do(attach("p", fmt.Sprint("c", i)), "")
+	}
+	do(PutSchema{Create: &CreateTopic{Topic: plain("q")}, Schema: schemaOf("a")}, "256 MiB")
+	do(attach("p", "last"), "256 MiB")
+	do(putTo("p", 16, "x"), "4 MiB")
+	do(putTo("p", 17, "x"), "")
+}

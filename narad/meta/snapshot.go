@@ -54,6 +54,7 @@ func (s *State) snapshot() *snapshot {
 
 func (n *snapshot) write(w io.Writer) error {
 	enc := json.NewEncoder(w)
+	enc.SetEscapeHTML(false) // a schema keeps its size
 	if err := enc.Encode(n.header); err != nil {
 		return fmt.Errorf("write the snapshot's header: %w", err)
 	}

@@ -43,7 +43,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	s, here := newSite(o), &ask.Here{ID: o.Config.Cluster.NodeID}
 	n := &Node{
 		site: s, status: newStatus(), front: newFront(s), remote: &remotePlane{site: s}, here: here, nodes: &ask.Nodes{Here: here, Now: s.wall},
-		schemas: schema.NewValidators(), pump: newGroup(s.log), base: newGroup(s.log),
+		schemas: schema.NewValidators().Counted(&s.metrics.Schema), pump: newGroup(s.log), base: newGroup(s.log),
 	}
 	n.member = &member{site: s, nodes: n.nodes}
 	n.nodes.Dead = n.member.dead

@@ -54,6 +54,10 @@ func TestATopicWithASchema(t *testing.T) {
 		declined(t, err, 400, `message 2: the payload does not match the schema (version 1): at "/id": type wants integer`)
 		require.InDelta(t, 4, m.value(`narad_produce_rejections_total{reason="schema",topic="orders"}`), 0)
 		require.InDelta(t, 3, m.value(`narad_produce_rejections_total{reason="schema",topic="copy"}`), 0)
+		require.InDelta(t, 5, m.value(`narad_schema_rejections_total{reason="invalid"}`), 0)
+		require.InDelta(t, 2, m.value(`narad_schema_rejections_total{reason="malformed"}`), 0)
+		require.InDelta(t, 9, m.value(`narad_schema_validation_seconds_count`), 0)
+		require.Zero(t, m.value(`narad_schema_validations_in_flight`))
 		require.NotContains(t, m.log.String(), "c4n4ry")
 		require.Zero(t, m.count("orders"))
 		require.NoError(t, c.ProduceBatch(t.Context(), "orders", "", batch(`{"id":1}`, `{"id":2,"more":[]}`)))
@@ -93,10 +97,10 @@ func TestATopicWithASchema(t *testing.T) {
 	})
 }
 
-// Payloads that want more work than they can pay for are refused, and topics beside them go on.
+// A schema that no payload could pay for is refused at once.
 //
 // covers: schemas-hold, limits-answer-clearly
-func TestAHostileSchemaHoldsNobodyUp(t *testing.T) {
+func TestASchemaWithTooManyPaths(t *testing.T) {
 	inBubble(t, func(t *testing.T, b *bubble) {
 		m := b.machine("node-1")
 		m.start()
@@ -106,11 +110,8 @@ func TestAHostileSchemaHoldsNobodyUp(t *testing.T) {
 		}
 		hostile := `{"$ref":"#/$defs/d0","$defs":{` + doubled.String() + `"d30":{"type":"null"}}}`
 		_, err := m.client().CreateTopic(t.Context(), wire.CreateTopic{Name: "hostile", Schema: json.RawMessage(hostile)})
-		require.NoError(t, err)
-		_, err = m.client().CreateTopic(t.Context(), wire.CreateTopic{Name: "orders", Schema: json.RawMessage(orderSchema)})
-		require.NoError(t, err)
-		declined(t, m.client().Produce(t.Context(), "hostile", []byte(`1`), client.ProduceOptions{}), 400, "more work to check")
-		require.NoError(t, m.client().Produce(t.Context(), "orders", []byte(`{"id":1}`), client.ProduceOptions{}))
+		declined(t, err, 400, "more than 64 paths")
+		require.InDelta(t, 1, m.value(`narad_schema_rejections_total{reason="definition_paths"}`), 0)
 	})
 }
 

@@ -4,19 +4,26 @@ import (
 	"errors"
 	"regexp"
 	"regexp/syntax"
+	"slices"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
 // maxSteps bounds the instructions of all patterns of a schema: compiling them takes time by it.
-const maxSteps = 20_000
+const maxSteps = 80_000
+
+// maxRegex is the longest string of the format "regex".
+const maxRegex = 400
 
 // What a payload may cost; a step of the library takes about a third of a microsecond.
 const (
-	baseBudget  = 100_000
+	baseBudget  = 1_000_000
 	byteBudget  = 8
 	placeBudget = 100_000 // for the second look, which keeps every error that it finds
 )
+
+// schemaBudget is what counting the paths of a schema may cost, and comparing it with the version before.
+const schemaBudget = 4_000_000
 
 var (
 	errSpent       = errors.New("schema: the budget is spent")
@@ -46,10 +53,10 @@ func (b *budget) pay(n int64) bool {
 	return true
 }
 
-// paid is a pattern whose every use is paid for: RE2 takes time by the product of text and expression.
+// paid is a pattern whose every use is paid for: RE2 takes time by the product of the text's length and the pattern's width.
 type paid struct {
 	*regexp.Regexp
-	steps int64 // of its program
+	width int64
 	b     *budget
 }
 
@@ -74,7 +81,7 @@ func (b *budget) pattern(s string) (jsonschema.Regexp, error) {
 	if err != nil {
 		return nil, err //nolint:wrapcheck // the library wraps it
 	}
-	p := &paid{Regexp: re, steps: steps, b: b}
+	p := &paid{Regexp: re, width: width(prog), b: b}
 	if b.patterns == nil {
 		b.patterns = map[string]*paid{}
 	}
@@ -84,5 +91,50 @@ func (b *budget) pattern(s string) (jsonschema.Regexp, error) {
 
 // MatchString does not match once the budget is spent.
 func (p *paid) MatchString(s string) bool {
-	return p.b.pay(1+int64(len(s)+1)*p.steps/8) && p.Regexp.MatchString(s)
+	return p.b.pay(1+int64(len(s)+1)*p.width/8) && p.Regexp.MatchString(s)
+}
+
+// width is how many instructions of a program can be at work on one character. For ^[a-z]{1,255}$ that is 4 of more than 500.
+func width(prog *syntax.Prog) int64 {
+	const narrow = 64 // a wider one counts as a whole
+	if prog.StartCond()&syntax.EmptyBeginText == 0 {
+		return int64(len(prog.Inst))
+	}
+	widest, at := 0, []uint32{uint32(prog.Start)}
+	for range prog.Inst {
+		var live, next []uint32
+		for todo := slices.Clone(at); len(todo) > 0 && len(live) <= narrow; todo = todo[1:] {
+			if slices.Contains(live, todo[0]) {
+				continue
+			}
+			live = append(live, todo[0])
+			switch inst := &prog.Inst[todo[0]]; inst.Op {
+			case syntax.InstMatch, syntax.InstFail:
+			case syntax.InstAlt, syntax.InstAltMatch:
+				todo = append(todo, inst.Out, inst.Arg)
+			case syntax.InstCapture, syntax.InstEmptyWidth, syntax.InstNop:
+				todo = append(todo, inst.Out)
+			default: // takes a character
+				next = append(next, inst.Out)
+			}
+		}
+		if widest = max(widest, len(live)); widest > narrow {
+			break
+		}
+		if slices.Sort(next); slices.Equal(next, at) {
+			return int64(widest)
+		}
+		at = next
+	}
+	return int64(len(prog.Inst))
+}
+
+// isPattern is the format "regex". The library would compile the string as one more pattern of the schema, which is kept and counted.
+func (b *budget) isPattern(v any) error {
+	s, _ := v.(string)
+	if len(s) > maxRegex || !b.pay(int64(len(s))) {
+		return errLongPattern
+	}
+	_, err := syntax.Parse(s, syntax.Perl)
+	return err
 }

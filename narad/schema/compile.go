@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
@@ -18,8 +20,8 @@ const (
 
 // form is a compiled schema with the budget of the one payload that is checked by it at a time.
 type form struct {
-	verdict *jsonschema.Schema // accepts what the schema does not, which makes the library keep verdicts and no errors
-	own     *jsonschema.Schema
+	verdict *part // accepts what the schema does not, which makes the library keep verdicts and no errors
+	own     *part
 	names   map[string]bool // of all `properties`
 	size    int             // compiled parts
 	*budget
@@ -38,27 +40,49 @@ func newCompiler(v any, b *budget) (*jsonschema.Compiler, error) {
 	c.UseRegexpEngine(b.pattern)
 	c.DefaultDraft(jsonschema.Draft2020)
 	c.UseLoader(sealed{})
+	c.AssertFormat()
 	if err := c.AddResource(ownURL, v); err != nil {
 		return nil, fmt.Errorf("name the schema: %w", err)
 	}
 	return c, nil
 }
 
-// valid checks a schema against its draft as a whole, which compile does for the keywords that check something alone.
+// valid checks a schema against its draft as a whole, which compile does for the keywords that check something alone. It follows every
+// reference, also those of definitions that nothing uses, which the library leaves alone.
 func valid(v any) error {
 	return guarded(func() error {
 		c, err := newCompiler(v, &budget{})
 		if err == nil {
 			_, err = c.Compile(ownURL)
 		}
+		rewrite(v, nil, func(obj map[string]any, path []string) {
+			for _, keyword := range []string{"$id", "id", "$schema", "$ref", "$dynamicRef", "$recursiveRef"} {
+				switch to, ok := obj[keyword].(string); {
+				case err != nil || !ok || strings.HasPrefix(to, "#"):
+				case strings.HasPrefix(strings.ToLower(to), "file:"):
+					err = errLoad
+				case keyword != "id":
+					_, err = c.Compile(ownURL + "#" + (&url.URL{Fragment: pointer(path)}).EscapedFragment())
+				}
+			}
+		})
 		return err
 	})
 }
 
 // compile makes the form of a schema within bounds. Its error is a *wire.Problem, Invalid.
 func compile(v any) (*form, error) {
-	f := &form{names: map[string]bool{}, budget: &budget{}}
-	parts := map[*jsonschema.Schema]map[string]any{}
+	f, parts, err := build(v, &budget{})
+	if err != nil {
+		return nil, err
+	}
+	return f, f.price(parts)
+}
+
+// build compiles a schema and leaves its parts as the library makes them. It returns them too, each with what it was compiled from.
+func build(v any, b *budget) (*form, map[*part]map[string]any, error) {
+	f := &form{names: map[string]bool{}, budget: b}
+	parts := map[*part]map[string]any{}
 	err := guarded(func() error {
 		c, err := newCompiler(v, f.budget)
 		if err != nil {
@@ -82,11 +106,8 @@ func compile(v any) (*form, error) {
 		}
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
 	f.size = len(parts) + 1
-	return f, f.price(parts)
+	return f, parts, err
 }
 
 // guarded turns an error of the library into a refusal, and its panic too: a schema of a stranger must not end the process.
@@ -104,10 +125,10 @@ func guarded(do func() error) (err error) {
 
 func explain(err error) error {
 	if errors.Is(err, errPatterns) {
-		return refuse("the schema's patterns are too large together: at most %d instructions of RE2", maxSteps)
+		return reject(reasonPattern, "the schema's patterns are too large together: at most %d instructions of RE2", maxSteps)
 	}
-	if _, ok := errors.AsType[*jsonschema.LoadURLError](err); ok {
-		return refuse("the schema refers to another document; a $ref or $schema may name a place in the schema itself or one of the drafts")
+	if _, ok := errors.AsType[*jsonschema.LoadURLError](err); ok || errors.Is(err, errLoad) {
+		return refuse("the schema refers to another document or names a file; a $ref or $schema may name a place in the schema itself or one of the drafts")
 	}
 	if bad, ok := errors.AsType[*jsonschema.SchemaValidationError](err); ok {
 		if at, found := errors.AsType[*jsonschema.ValidationError](bad.Err); found {
@@ -123,7 +144,7 @@ func explain(err error) error {
 		if errors.Is(bad.Err, errPatterns) {
 			return explain(errPatterns)
 		}
-		return refuse("the schema has a pattern that is no RE2 expression: at %q", cut(place(bad.URL)))
+		return reject(reasonPattern, "the schema has a pattern that is no RE2 expression: at %q", cut(place(bad.URL)))
 	}
 	if _, ok := errors.AsType[*jsonschema.JSONPointerNotFoundError](err); ok {
 		return refuse("the schema refers to a place that it does not have")

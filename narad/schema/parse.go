@@ -14,18 +14,19 @@ import (
 
 // Bounds of a schema (package comment).
 const (
-	MaxBytes  = 64 << 10
-	maxDepth  = 64
-	maxValues = 10_000
-	maxForms  = 2000 // objects, true and false: each may be a schema, and compiling takes time by their square
-	maxPaths  = 2 << 20
-	maxNumber = 400 // characters of a number, and its exponent; of a payload's too
+	MaxBytes     = 256 << 10
+	maxDepth     = 64
+	maxForms     = 16_000 // objects, true and false: each may be a schema, and compiling takes time by their square
+	maxPathBytes = 16 << 20
+	maxNumber    = 1000 // characters of a number, and its exponent; of a payload's too
 )
 
 // Document is a schema that may be stored.
 type Document struct {
 	Raw json.RawMessage // without white space
 	Sum string          // of the JSON value, 64 hex
+
+	by *Validators // that parsed it, if any
 }
 
 // Parse checks a schema of a request: that it is an object or `true`, within bounds, and a schema of its draft that compiles without
@@ -51,13 +52,40 @@ func Parse(raw []byte) (Document, error) {
 	if err = valid(v); err != nil {
 		return Document{}, err
 	}
-	if _, err = compile(v); err != nil {
+	f, err := compile(v)
+	if err == nil {
+		err = f.countPaths()
+	}
+	if err != nil {
 		return Document{}, err
 	}
 	return Document{Raw: compact.Bytes(), Sum: digest(v)}, nil
 }
 
 func refuse(format string, args ...any) error { return wire.Refuse(wire.Invalid, format, args...) }
+
+// Reasons by which refusals are counted.
+const (
+	reasonDepth     = "depth"
+	reasonMalformed = "malformed"
+	reasonInvalid   = "invalid"
+	reasonBusy      = "busy"
+	reasonCanceled  = "canceled"
+	reasonPaths     = "definition_paths"
+	reasonPattern   = "definition_pattern"
+)
+
+// rejection is a refusal that is counted.
+type rejection struct {
+	error
+	reason string
+}
+
+func (r rejection) Unwrap() error { return r.error }
+
+func reject(reason, format string, args ...any) error {
+	return rejection{refuse(format, args...), reason}
+}
 
 var errNotOne = errors.New("schema: more than one JSON value")
 
@@ -76,10 +104,9 @@ func read(raw []byte) (any, error) {
 }
 
 // walk holds a schema's bounds. A path costs its length for each value under it, since a compiled schema keeps it there.
-type walk struct{ values, forms, paths int }
+type walk struct{ forms, paths int }
 
 func (w *walk) value(v any, depth, path int) error {
-	w.values++
 	w.paths += path
 	switch v.(type) {
 	case map[string]any, bool:
@@ -88,11 +115,9 @@ func (w *walk) value(v any, depth, path int) error {
 	switch {
 	case depth > maxDepth:
 		return refuse("the schema is nested too deep: at most %d levels", maxDepth)
-	case w.values > maxValues:
-		return refuse("the schema has too many values: at most %d", maxValues)
 	case w.forms > maxForms:
 		return refuse("the schema has too many parts: at most %d objects, true and false", maxForms)
-	case w.paths > maxPaths:
+	case w.paths > maxPathBytes:
 		return refuse("the schema's member names are too long for its depth")
 	}
 	switch v := v.(type) {

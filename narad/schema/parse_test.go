@@ -29,7 +29,7 @@ func TestWhatIsASchema(t *testing.T) {
 		`{"$schema":"https://json-schema.org/draft/2019-09/schema","$recursiveAnchor":true,"properties":{"a":{"$recursiveRef":"#"}}}`,
 		`{"$ref":"https://json-schema.org/draft/2020-12/schema"}`, `{"$ref":"http://json-schema.org/draft-07/schema#"}`,
 		`{"$id":"http://example.com/a","$ref":"b","$defs":{"b":{"$id":"http://example.com/b","type":"string"}}}`,
-		`{"type":"array","items":{"$ref":"#"}}`,
+		`{"type":"array","items":{"$ref":"#"}}`, `{"maximum":1e1000}`, `{"const":{"$ref":"file:///x"},"properties":{"$id":{"default":"file:///x"}}}`,
 	} {
 		_, err := Parse([]byte(good))
 		require.NoError(t, err, good)
@@ -44,15 +44,17 @@ func TestWhatIsASchema(t *testing.T) {
 		`{"pattern":"(secret"}`:     `at "/pattern": format wants regex`,
 		`{"pattern":"(?=secret)"}`:  `at "/pattern": format wants regex`,
 		`{"$ref":"#/$defs/secret"}`: "a place that it does not have", `{"$ref":"#secret"}`: "an anchor that it does not have",
-		`{"$ref":"#"}`: "in a ring",
+		`{"$id":"file:///x"}`: "names a file", `{"$id":"FILE:///x","$defs":{"a":true},"$ref":"FILE:///x#/$defs/a"}`: "names a file",
+		`{"$defs":{"unused":{"$ref":"file:///x"}}}`: "names a file", `{"$defs":{"a b/%":{"items":{"$ref":"secret.json"}}}}`: "another document",
+		`{"then":{"$ref":"secret.json"}}`: "another document",
+		`{"$ref":"#"}`:                    "in a ring",
 		`{"anyOf":[{"$ref":"#/$defs/a"}],"$defs":{"a":{"not":{"$ref":"#"}}}}`: "in a ring",
-		`{"$schema":"secret:x"}`:                              "another document",
-		`{"multipleOf":1e999999999}`:                          "a number that is too large",
-		`{"const":` + strings.Repeat("1", 401) + `}`:          "a number that is too large",
-		`{"title":"` + strings.Repeat("x", MaxBytes) + `"}`:   "too large: at most 65536 bytes",
-		`{"enum":[` + strings.Repeat("1,", 10_000) + `2]}`:    "too many values",
-		`{"allOf":[` + strings.Repeat("true,", 2000) + `{}]}`: "too many parts",
-		`{"allOf":[{"pattern":"([a-y]{1,900}){1,1}"},` + strings.Repeat(`{"pattern":"([a-x]{1,900}){1,1}z"},`, 3) + many(30) + `true]}`: "patterns are too large together",
+		`{"$schema":"secret:x"}`:                                  "another document",
+		`{"multipleOf":1e999999999}`:                              "a number that is too large",
+		`{"const":` + strings.Repeat("1", 1001) + `}`:             "a number that is too large",
+		`{"title":"` + strings.Repeat("x", MaxBytes) + `"}`:       "too large: at most 262144 bytes",
+		`{"allOf":[` + strings.Repeat("true,", maxForms) + `{}]}`: "too many parts",
+		`{"allOf":[{"pattern":"([a-y]{1,900}){1,1}"},` + strings.Repeat(`{"pattern":"([a-x]{1,900}){1,1}z"},`, 3) + many(90) + `true]}`: "patterns are too large together",
 		`{"a":` + strings.Repeat("[", 70) + strings.Repeat("]", 70) + `}`:                                                               "too deep",
 		`{"` + strings.Repeat("x", 30_000) + `":[` + strings.Repeat("1,", 1000) + `2]}`:                                                 "too long for its depth",
 	} {
@@ -153,8 +155,54 @@ func TestSumsAreOfTheValue(t *testing.T) {
 		seen[sum] = s
 	}
 	require.Equal(t, parsed(t, `{"a":0}`).Sum, parsed(t, `{"a":-0.0e7}`).Sum)
-	for _, bad := range []string{``, `{`, `1 2`, `{"a":1e401}`, strings.Repeat("[", 100)} {
+	for _, bad := range []string{``, `{`, `1 2`, `{"a":1e1001}`, strings.Repeat("[", 100)} {
 		_, ok := Sum([]byte(bad))
 		require.False(t, ok, bad)
+	}
+}
+
+// joined fills the numbers from 0 to n-1 into a format and puts commas between.
+func joined(n int, format string) string {
+	all := make([]string, n)
+	for i := range all {
+		all[i] = fmt.Sprintf(format, i)
+	}
+	return strings.Join(all, ",")
+}
+
+// covers: schemas-hold, limits-answer-clearly
+func TestPathsToOneSubschema(t *testing.T) {
+	often := func(n int, way string) string {
+		return `{"$defs":{"a":{"type":"null"}},"allOf":[` + strings.Repeat(way+",", n) + `true]}`
+	}
+	const ref = `{"$ref":"#/$defs/a"}`
+	for _, good := range []string{
+		often(64, ref), often(64, `{"items":`+ref+`}`),
+		`{"$defs":{"a":{"type":"null"}},"properties":{` + joined(100, `"p%d":`+ref) + `}}`,
+		`{"properties":{"left":{"$ref":"#"},"right":{"$ref":"#"}},"additionalProperties":{"$ref":"#"},"items":{"$ref":"#"}}`,
+		`{"patternProperties":{"^a":{"$ref":"#"},"^b":{"$ref":"#"}}}`,
+		`{"if":{"minItems":2},"then":{"items":{"$ref":"#"}},"else":{"items":{"$ref":"#"}}}`,
+	} {
+		parsed(t, good)
+	}
+	bad := []string{often(65, ref), often(65, `{"properties":{"x":`+ref+`}}`), often(65, `{"if":{"minimum":1},"else":`+ref+`}`)}
+	for _, name := range []string{"allOf 2^30", "anyOf 2^30", "oneOf 2^30", "items twice", "contains in not", "names and patterns"} {
+		bad = append(bad, hostile()[name][0])
+	}
+	for _, s := range bad {
+		_, err := Parse([]byte(s))
+		require.ErrorContains(t, err, "more than 64 paths", s)
+		require.Equal(t, wire.Invalid, wire.KindOf(err))
+	}
+}
+
+// The size is the bound that an ordinary schema meets first, and such a schema can still get a version.
+//
+// covers: schemas-hold
+func TestTheLargestSchemas(t *testing.T) {
+	for format, n := range map[[2]string]int{{`{"enum":[%s]}`, `"v%05d"`}: 29_000, {`{"properties":{%s}}`, `"the_property_number_%05d":{"type":"string","maxLength":100}`}: 4200} {
+		next := parsed(t, fmt.Sprintf(format[0], joined(n, format[1])))
+		require.Greater(t, len(next.Raw), 250<<10)
+		require.NoError(t, Follows(fmt.Appendf(nil, format[0], joined(n-1, format[1])), next.Raw))
 	}
 }

@@ -21,6 +21,28 @@ func Sum(raw []byte) (string, bool) {
 	return digest(v), true
 }
 
+// Same tells whether two schemas are the same JSON value once their annotations, such as titles and descriptions, are left out.
+func Same(a, b []byte) bool {
+	var sums [2]string
+	for i, raw := range [][]byte{a, b} {
+		v, err := read(raw)
+		if err != nil || (&walk{}).value(v, 0, 0) != nil {
+			return false
+		}
+		sums[i] = bareSum(v)
+	}
+	return sums[0] == sums[1]
+}
+
+// bareSum is the digest of a schema without its annotations.
+func bareSum(v any) string {
+	return digest(rewrite(v, nil, func(obj map[string]any, _ []string) {
+		for _, keyword := range annotations {
+			delete(obj, keyword)
+		}
+	}))
+}
+
 // digest of a value within bounds.
 func digest(v any) string {
 	h := sha256.New()

@@ -4,10 +4,12 @@ import (
 	"container/list"
 	"context"
 	"encoding/json"
+	"errors"
 	"runtime"
 	"sync"
 	"time"
 
+	"narad.example/narad/metrics"
 	"narad.example/narad/wire"
 )
 
@@ -28,7 +30,8 @@ type Subject struct {
 
 // Validators checks the payloads of one node. All methods may be called at once from any goroutine.
 type Validators struct {
-	slots chan struct{}
+	slots  chan struct{}
+	series *metrics.Schema // nil counts nothing
 
 	mu     sync.Mutex // guards the rest, and the places of the topics in the list
 	topics map[string]*topic
@@ -54,12 +57,33 @@ func NewValidators() *Validators {
 	}
 }
 
+// Counted makes v count in series, and returns it. It is called before the first use.
+func (v *Validators) Counted(series *metrics.Schema) *Validators {
+	v.series = series
+	return v
+}
+
+// count returns its error, which it has counted if it is a rejection.
+func (v *Validators) count(err error) error {
+	if r, ok := errors.AsType[rejection](err); ok && v.series != nil {
+		v.series.Rejections.WithLabelValues(r.reason).Inc()
+	}
+	return err
+}
+
 // Validate checks one payload. The error is a *wire.Problem: Invalid for the payload, Unavailable with `schema validation slot` when none
 // came free in 2 s or ctx ended, Internal for a stored schema that this release cannot compile. Nothing was stored with any of them.
 func (v *Validators) Validate(ctx context.Context, s Subject, payload []byte) error {
+	if v.series != nil {
+		v.series.InFlight.Inc()
+		defer func(began time.Time) {
+			v.series.InFlight.Dec()
+			v.series.Seconds.Observe(time.Since(began).Seconds())
+		}(time.Now())
+	}
 	t := v.topic(s)
 	if !take(ctx, t.turn, v.slots) {
-		return noSlot()
+		return v.count(noSlot(ctx))
 	}
 	defer func() { <-v.slots; <-t.turn }()
 	if t.form == nil && t.err == nil {
@@ -68,27 +92,44 @@ func (v *Validators) Validate(ctx context.Context, s Subject, payload []byte) er
 	if t.err != nil {
 		return t.err
 	}
-	return safely(func() error { return t.form.check(s.Version, payload) })
+	return v.count(safely(func() error { return t.form.check(s.Version, payload) }))
 }
 
 // Parse is the function of the same name in one of the slots: compiling takes time. Its error may be Unavailable too, as Validate's.
 func (v *Validators) Parse(ctx context.Context, raw []byte) (Document, error) {
 	if !take(ctx, make(chan struct{}, 1), v.slots) {
-		return Document{}, noSlot()
+		return Document{}, v.count(noSlot(ctx))
 	}
 	defer func() { <-v.slots }()
-	return Parse(raw)
+	d, err := Parse(raw)
+	d.by = v
+	return d, v.count(err)
 }
 
-func noSlot() error {
-	return wire.Refuse(wire.Unavailable, "no schema validation slot came free; nothing was stored; try again").After(time.Second)
+// Follows is the function of the same name. For a document that was parsed in a slot it takes one again.
+func (d Document) Follows(ctx context.Context, old json.RawMessage) error {
+	if v := d.by; v != nil {
+		if !take(ctx, make(chan struct{}, 1), v.slots) {
+			return v.count(noSlot(ctx))
+		}
+		defer func() { <-v.slots }()
+	}
+	return Follows(old, d.Raw)
+}
+
+func noSlot(ctx context.Context) error {
+	err := wire.Refuse(wire.Unavailable, "no schema validation slot came free; nothing was stored; try again").After(time.Second)
+	if ctx.Err() != nil {
+		return rejection{err, reasonCanceled}
+	}
+	return rejection{err, reasonBusy}
 }
 
 // safely turns a panic of the library into a refusal: a payload of a stranger must not end the process.
 func safely(check func() error) (err error) {
 	defer func() {
 		if recover() != nil {
-			err = refuse("the payload cannot be checked by its topic's schema")
+			err = reject(reasonInvalid, "the payload cannot be checked by its topic's schema")
 		}
 	}()
 	return check()

@@ -13,30 +13,30 @@ import (
 )
 
 const (
-	maxNesting = 128 // of a payload
+	maxNesting = 256 // objects and arrays of a payload within each other
 	maxText    = 200 // bytes of one piece of a refusal
 )
 
 // check tells whether a payload is what the schema wants, on the turn of whoever calls. The error is a *wire.Problem, Invalid.
 func (f *form) check(version int, payload []byte) error {
 	if !utf8.Valid(payload) {
-		return refuse("the payload is not JSON, which the topic's schema wants: it is not UTF-8")
+		return reject(reasonMalformed, "the payload is not JSON, which the topic's schema wants: it is not UTF-8")
 	}
 	v, err := read(payload)
 	if err != nil {
 		if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
-			return refuse("the payload is not JSON, which the topic's schema wants: it breaks off being so at byte %d", bad.Offset)
+			return reject(reasonMalformed, "the payload is not JSON, which the topic's schema wants: it breaks off being so at byte %d", bad.Offset)
 		}
-		return refuse("the payload is not JSON, which the topic's schema wants")
+		return reject(reasonMalformed, "the payload is not JSON, which the topic's schema wants")
 	}
 	if err = plain(v, 0); err != nil {
 		return err
 	}
 	f.fill(baseBudget + byteBudget*int64(len(payload)))
-	fits := f.pay(arrivals(f.own)) && f.verdict.Validate(v) != nil
+	fits := f.verdict.Validate(v) != nil
 	switch {
 	case f.spent:
-		return refuse("the payload takes more work to check than its size allows (schema version %d); simplify the schema", version)
+		return reject(reasonInvalid, "the payload takes more work to check than its size allows (schema version %d); simplify the schema", version)
 	case fits:
 		return nil
 	}
@@ -45,13 +45,13 @@ func (f *form) check(version int, payload []byte) error {
 
 // plain holds a payload's bounds that the budget cannot: numbers that would be computed for ever, levels that each cost stack.
 func plain(v any, depth int) error {
-	if depth > maxNesting {
-		return refuse("the payload is nested too deep for a schema: at most %d levels", maxNesting)
+	if depth >= maxNesting && nested(v) {
+		return reject(reasonDepth, "the payload is nested too deep for a schema: at most %d levels", maxNesting)
 	}
 	switch v := v.(type) {
 	case json.Number:
 		if !sane(v) {
-			return refuse("the payload has a number that is too large or too long for a schema: at most %d characters and an exponent of %d", maxNumber, maxNumber)
+			return reject(reasonMalformed, "the payload has a number that is too large or too long for a schema: at most %d characters and an exponent of %d", maxNumber, maxNumber)
 		}
 	case []any:
 		for _, item := range v {
@@ -74,13 +74,13 @@ func (f *form) place(version int, v any) error {
 	f.fill(placeBudget)
 	err, ok := errors.AsType[*jsonschema.ValidationError](f.own.Validate(v))
 	if !ok {
-		return refuse("the payload does not match the schema (version %d)", version)
+		return reject(reasonInvalid, "the payload does not match the schema (version %d)", version)
 	}
 	path, keyword, found := firstOf(err)
 	if !found {
-		return refuse("the payload does not match the schema (version %d)", version)
+		return reject(reasonInvalid, "the payload does not match the schema (version %d)", version)
 	}
-	return refuse("the payload does not match the schema (version %d): at %q: %s", version, cut(pointer(f.shown(path, v))), cut(keyword))
+	return reject(reasonInvalid, "the payload does not match the schema (version %d): at %q: %s", version, cut(pointer(f.shown(path, v))), cut(keyword))
 }
 
 // shown replaces what the payload alone names by "*". A member whose name is a number is told from an item by the payload.
@@ -134,6 +134,9 @@ func wants(k jsonschema.ErrorKind) (string, bool) {
 	case *kind.Format:
 		if errors.Is(k.Err, errSpent) {
 			return "", false
+		}
+		if errors.Is(k.Err, errConst) || errors.Is(k.Err, errEnum) {
+			return k.Err.Error(), true
 		}
 		return "format wants " + k.Want, true
 	case *kind.Type:

@@ -12,9 +12,10 @@ import (
 
 const secret = "hunter2"
 
+// formOf compiles a schema as a stored one is, without the rules of Parse.
 func formOf(t testing.TB, s string) *form {
 	t.Helper()
-	v, err := read(parsed(t, s).Raw)
+	v, err := read([]byte(s))
 	require.NoError(t, err)
 	f, err := compile(v)
 	require.NoError(t, err)
@@ -47,10 +48,10 @@ func TestWhatIsSaidOfAPayload(t *testing.T) {
 		`{"id":"a","lines":[]} hunter2`:                     "not JSON",
 		`{"id":"hunter2`:                                    "not JSON",
 		"\"\xff\"":                                          "not UTF-8",
-		`{"id":"a","lines":[1e401]}`:                        "a number that is too large",
+		`{"id":"a","lines":[1e1001]}`:                       "a number that is too large",
 		`{"id":"a","lines":[1e999999999]}`:                  "a number that is too large",
 		`{"id":"a","lines":[1e99999999999999999999]}`:       "a number that is too large",
-		strings.Repeat("[", 130) + strings.Repeat("]", 130): "nested too deep",
+		strings.Repeat("[", 257) + strings.Repeat("]", 257): "nested too deep",
 		strings.Repeat("[", 1<<20):                          "not JSON",
 	} {
 		for range 3 { // the library goes through members in any order
@@ -74,27 +75,27 @@ func TestWhatIsSaidOfAPayload(t *testing.T) {
 	require.ErrorContains(t, many.check(1, []byte(`{"7":[null,1]}`)), `at "/7/1": type wants null`)
 }
 
-// Each draft means what it says: format is checked up to draft 7, and siblings of $ref count from 2019-09 on.
+// Formats are checked on every draft, and siblings of $ref count from 2019-09 on.
 //
 // covers: schemas-hold
 func TestDrafts(t *testing.T) {
-	for draft, format := range map[string]bool{
+	for draft, alone := range map[string]bool{
 		"http://json-schema.org/draft-04/schema#": true, "http://json-schema.org/draft-06/schema#": true, "http://json-schema.org/draft-07/schema#": true,
 		"https://json-schema.org/draft/2019-09/schema": false, "https://json-schema.org/draft/2020-12/schema": false,
 	} {
 		f := formOf(t, fmt.Sprintf(`{"$schema":%q,"format":"ipv4"}`, draft))
-		if err := f.check(1, []byte(`"x"`)); format {
-			require.ErrorContains(t, err, `format wants ipv4`, draft)
-		} else {
-			require.NoError(t, err, draft)
-		}
+		require.ErrorContains(t, f.check(1, []byte(`"x"`)), `format wants ipv4`, draft)
+		require.NoError(t, f.check(1, []byte(`"192.0.2.1"`)), draft)
+		require.NoError(t, formOf(t, fmt.Sprintf(`{"$schema":%q,"format":"shoe-size"}`, draft)).check(1, []byte(`"x"`)), draft)
 		f = formOf(t, fmt.Sprintf(`{"$schema":%q,"properties":{"a":{"$ref":"#/definitions/a","minimum":5}},"definitions":{"a":{"type":"integer"}}}`, draft))
-		require.Equal(t, format, f.check(1, []byte(`{"a":1}`)) == nil, draft)
+		require.Equal(t, alone, f.check(1, []byte(`{"a":1}`)) == nil, draft)
 		require.Error(t, f.check(1, []byte(`{"a":"x"}`)), draft)
 	}
-	require.NoError(t, formOf(t, `{"format":"ipv4"}`).check(1, []byte(`"x"`)), "2020-12 without $schema")
+	require.Error(t, formOf(t, `{"format":"ipv4"}`).check(1, []byte(`"x"`)), "2020-12 without $schema")
 	f := formOf(t, `{"$schema":"http://json-schema.org/draft-07/schema#","format":"regex"}`)
-	require.NoError(t, f.check(1, []byte(`"a+"`)))
+	for i := range 100 {
+		require.NoError(t, f.check(1, fmt.Appendf(nil, `"a{1000}%d"`, i)), "one payload does not count against the next")
+	}
 	require.ErrorContains(t, f.check(1, []byte(`"(a"`)), "format wants regex")
 	require.ErrorContains(t, f.check(1, []byte(`"`+strings.Repeat("a", 500)+`"`)), "format wants regex")
 	tree := formOf(t, `{"$id":"http://example.com/strict","$dynamicAnchor":"node","$ref":"tree","unevaluatedProperties":false,"$defs":{"tree":{"$id":"http://example.com/tree",
@@ -116,7 +117,6 @@ func hostile() map[string][2]string {
 	}
 	nested := strings.Repeat("[", 100) + strings.Repeat("]", 100)
 	numbers := "[" + strings.Repeat("1,", 60_000) + "1]"
-	enum := `{"enum":[` + strings.Repeat("0.5,", 9000) + `7]}`
 	return map[string][2]string{
 		"allOf 2^30":         {doubled("allOf"), `null`},
 		"anyOf 2^30":         {doubled("anyOf"), `1`},
@@ -124,17 +124,17 @@ func hostile() map[string][2]string {
 		"items twice":        {`{"allOf":[{"items":{"$ref":"#"}},{"items":{"$ref":"#"}}]}`, nested},
 		"contains in not":    {`{"not":{"$ref":"#/$defs/a"},"$defs":{"a":{"minItems":5,"prefixItems":[{"$ref":"#/$defs/a"}],"contains":{"$ref":"#/$defs/a"}}}}`, nested},
 		"names and patterns": {`{"properties":{"a":{"$ref":"#"}},"patternProperties":{"a":{"$ref":"#"}}}`, strings.Repeat(`{"a":`, 100) + "1" + strings.Repeat("}", 100)},
-		"enum of each":       {`{"items":` + enum + `}`, numbers},
+		"const of the whole": {`{"anyOf":[` + joined(100, `{"const":[%d]}`) + `]}`, numbers},
 		"all items often":    {`{"allOf":[` + strings.Repeat(`{"items":{"type":"number"}},`, 100) + `true]}`, numbers},
 		"pattern":            {`{"allOf":[` + strings.Repeat(`{"pattern":"^(x+x+)+$"},`, 100) + `true]}`, `"` + strings.Repeat("x", 1<<17) + `"`},
 		"pattern of names":   {`{"allOf":[` + strings.Repeat(`{"patternProperties":{"(x+x+)+y([a-z]{1,500}){1,2}$":false}},`, 100) + `true]}`, `{"` + strings.Repeat("x", 1<<17) + `":1}`},
-		"length":             {`{"allOf":[` + strings.Repeat(`{"minLength":1},`, 700) + `true]}`, `"` + strings.Repeat("x", 1<<17) + `"`},
+		"length":             {`{"allOf":[` + strings.Repeat(`{"minLength":1},`, 1100) + `true]}`, `"` + strings.Repeat("x", 1<<17) + `"`},
 		"unique":             {`{"allOf":[` + strings.Repeat(`{"uniqueItems":true},`, 100) + `true]}`, `[` + nested + `,` + numbers[:1<<16] + `1]]`},
 		"unevaluated":        {`{"unevaluatedItems":false,"allOf":[` + strings.Repeat(`{"anyOf":[{"minItems":1},true]},`, 100) + `true]}`, numbers},
 	}
 }
 
-// A hostile schema is taken, it is one of its draft; what it wants of a payload ends with the payload's budget.
+// What a hostile schema that is stored wants of a payload ends with the payload's budget.
 //
 // covers: schemas-hold, limits-answer-clearly
 func TestAPayloadCostsWhatItCanPay(t *testing.T) {
@@ -163,6 +163,19 @@ func TestAnHonestPayloadCanPay(t *testing.T) {
 	numbers := "[" + strings.Repeat("1,", 60_000) + "1]"
 	require.NoError(t, formOf(t, `{"type":"array","items":{"type":"number","minimum":0}}`).check(1, []byte(numbers)))
 	require.NoError(t, formOf(t, `{"pattern":"^[x-z]+$"}`).check(1, []byte(`"`+strings.Repeat("x", 1<<17)+`"`)))
+	for item, value := range map[string]string{
+		`{"properties":{"c":{"enum":[` + joined(250, `"c%d"`) + `]}}}`:  `{"c":"c249"}`,
+		`{"enum":[` + joined(15, `%d`) + `]}`:                           `1.0`,
+		`{"enum":[` + joined(250, `{"a":[%d]}`) + `]}`:                  `{"a":[7e0]}`,
+		`{"properties":{` + joined(500, `"p%d":{"type":"null"}`) + `}}`: `{"p1":null}`,
+		`{"prefixItems":[` + joined(200, `{"maximum":%d}`) + `]}`:       `[0,1,2]`,
+		`{"pattern":"^[a-z]{1,255}$"}`:                                  `"somebody"`,
+	} {
+		f = formOf(t, `{"items":`+item+`}`)
+		require.NoError(t, f.check(1, []byte("["+strings.Repeat(value+",", 1000)+value+"]")), value)
+		require.Greater(t, f.left, int64(baseBudget), "each %s pays for itself, so any number of them can", value)
+	}
+	require.NoError(t, formOf(t, `{"items":{"$ref":"#"},"minimum":1}`).check(1, []byte(strings.Repeat("[", 256)+"1e1000"+strings.Repeat("]", 256))))
 	// The second look has less: then the place is not told.
 	err := formOf(t, `{"items":{"type":"string"}}`).check(1, []byte(numbers))
 	require.EqualError(t, err, "the payload does not match the schema (version 1)")

@@ -189,14 +189,14 @@ func unfit(info target.Info, p plan) string {
 	return ""
 }
 
-// sameSchema tells whether the target has the parent's current schema, or neither has one.
+// sameSchema tells whether the target has the parent's current schema, or neither has one. Annotations do not count: a change of them
+// alone stores no version, so they could not be brought in line.
 func sameSchema(parent *meta.Topic, info target.Info) bool {
 	own, version := parent.Schema()
 	if version == 0 || info.SchemaVersion == 0 {
 		return version == info.SchemaVersion
 	}
-	sum, ok := schema.Sum(info.Schema)
-	return ok && sum == own.Sum
+	return schema.Same(own.Body, info.Schema)
 }
 
 // report is this member's line of a check.

@@ -233,7 +233,7 @@ func TestTheTargetHasTheParentsSchema(t *testing.T) {
 	}
 	put(0, `true`)
 	put(1, `{"type":"object","minProperties":1}`)
-	const same = `{"name":"orders","id":"1","schema_version":7,"schema":{"minProperties":1.0, "type":"object"}}`
+	const same = `{"name":"orders","id":"1","schema_version":7,"schema":{"minProperties":1.0, "title":"a copy", "type":"object"}}`
 	differing := []string{
 		`{"name":"orders","id":"1"}`, `{"name":"orders","id":"1","schema_version":2,"schema":true}`, `{"name":"orders","id":"1","schema_version":2}`,
 		`{"name":"orders","id":"1","schema_version":2,"schema":{"type":"object","minProperties":2}}`,
