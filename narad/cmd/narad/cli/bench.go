@@ -42,13 +42,14 @@ func benchCommand(g *Global) *cobra.Command {
 	var l load
 	cmd := &cobra.Command{
 		Use: "bench TOPIC", Short: "Measure how fast a topic takes records, and with --consume gives them back", Args: cobra.ExactArgs(1),
-		Long: "Store random records in a topic and print records a second, MB of payload a second, errors, and how long a request took: half of them, 99 of\n" +
+		Long: "Store random records in a topic and print records a second, MB of payload a second, errors, and how long a request took: half, 95 and 99 of\n" +
 			"100, the slowest. The records stay in the topic for its consumers. With --consume they are consumed and acked at the same time, and so is\n" +
 			"all else that the topic has; a consume's time has the wait for records and the ack in it. Ctrl-C ends it with what was measured.",
 	}
 	f := cmd.Flags()
 	f.IntVar(&l.size, "size", 1024, "bytes of a record")
-	f.IntVar(&l.clients, "clients", 8, "requests at once")
+	f.IntVar(&l.clients, "workers", 8, "requests at once")
+	alias(f, "workers", "clients")
 	f.IntVar(&l.batch, "batch", 100, "records in a request, at most 1000; a consume takes at most 100")
 	f.DurationVar(&l.span, "for", 10*time.Second, "how long to produce")
 	f.Int64Var(&l.count, "count", 0, "produce so many records, for as long as it takes unless --for is there too")
@@ -56,7 +57,7 @@ func benchCommand(g *Global) *cobra.Command {
 	f.BoolVar(&l.create, "create", false, "make the topic, which must not exist, and delete it at the end")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if l.size < 1 || l.size > wire.MaxPayload || l.clients < 1 || l.batch < 1 || l.batch > wire.MaxMessages || l.count < 0 || l.span <= 0 {
-			return errors.New("--size is 1 to 1048576, --batch 1 to 1000, --clients and --for are above 0")
+			return errors.New("--size is 1 to 1048576, --batch 1 to 1000, --workers and --for are above 0")
 		}
 		if l.batch*l.size > maxPayloads {
 			return errors.New("a request takes at most 11 MiB of payload: lower --batch")
@@ -134,7 +135,7 @@ func (l *load) progress(ctx context.Context, cmd *cobra.Command) {
 }
 
 func (l *load) print(cmd *cobra.Command, began time.Time) error {
-	return table(cmd, "\tRECORDS\tRECORDS/S\tMB/S\tP50\tP99\tMAX\tERRORS\tLAST ERROR", func(add func(...any)) {
+	return table(cmd, "\tRECORDS\tRECORDS/S\tMB/S\tP50\tP95\tP99\tMAX\tERRORS\tLAST ERROR", func(add func(...any)) {
 		add(l.produced.row("produce", began)...)
 		if l.consume {
 			add(l.consumed.row("consume", began)...)

@@ -106,9 +106,9 @@ func TestBench(t *testing.T) {
 	}
 	for name, test := range map[string]func(t *testing.T){
 		"for a time": func(t *testing.T) {
-			out, err := bench(t, &broker{}, "--for 9995ms --clients 2 --batch 50")
+			out, err := bench(t, &broker{}, "--for 9995ms --workers 2 --batch 50")
 			require.NoError(t, err)
-			require.Equal(t, []string{"produce", "100000", "10000", "0.1", "10ms", "10ms", "10ms", "0", "-"}, row(out, "produce"))
+			require.Equal(t, []string{"produce", "100000", "10000", "0.1", "10ms", "10ms", "10ms", "10ms", "0", "-"}, row(out, "produce"))
 			require.Regexp(t, `5s: \d+ records produced, 0 errors so far`, out)
 		},
 		"so many records, and back": func(t *testing.T) {
@@ -123,17 +123,17 @@ func TestBench(t *testing.T) {
 		"a slow request counts although the time is over": func(t *testing.T) {
 			out, err := bench(t, &broker{hangs: 20 * time.Second}, "--for 10s --clients 1 --batch 1000")
 			require.NoError(t, err)
-			require.Equal(t, []string{"produce", "1000", "50", "0.0", "20.01s", "20.01s", "20.01s", "0", "-"}, row(out, "produce"))
+			require.Equal(t, []string{"produce", "1000", "50", "0.0", "20.01s", "20.01s", "20.01s", "20.01s", "0", "-"}, row(out, "produce"))
 		},
 		"a request that is never answered is an error": func(t *testing.T) {
 			out, err := bench(t, &broker{hangs: time.Hour}, "--for 31s --clients 1 --batch 10")
 			require.NoError(t, err)
-			require.Equal(t, "1", row(out, "produce")[7])
+			require.Equal(t, "1", row(out, "produce")[8])
 		},
 		"errors that may pass": func(t *testing.T) {
 			out, err := bench(t, &broker{status: 503}, "--for 1s --clients 1")
 			require.ErrorContains(t, err, "503", "nothing was measured")
-			require.Equal(t, []string{"produce", "0", "0", "0.0", "0s", "0s", "0s", "10"}, row(out, "produce")[:8])
+			require.Equal(t, []string{"produce", "0", "0", "0.0", "0s", "0s", "0s", "0s", "10"}, row(out, "produce")[:9])
 		},
 		"a refusal ends it": func(t *testing.T) {
 			began := time.Now()
@@ -155,7 +155,7 @@ func TestBench(t *testing.T) {
 			defer cancel()
 			out, err := runWith(ctx, b, nil, "", strings.Fields("bench t --create --consume --count 1000000 --clients 1 --batch 10 --size 1")...)
 			require.NoError(t, err)
-			require.Equal(t, []string{"1990", "0"}, []string{row(out, "produce")[1], row(out, "produce")[7]})
+			require.Equal(t, []string{"1990", "0"}, []string{row(out, "produce")[1], row(out, "produce")[8]})
 			require.Equal(t, 1, b.deleted)
 		},
 	} {

@@ -1,7 +1,7 @@
 // Package cli is the client side of the command line: topics, records, users, remotes, the cluster, and contexts, which are servers by
 // name. Each command is one or a few calls of narad/client and prints what came back.
 //
-// It promises: the exit is an error whenever an answer refuses; records are printed and sent byte for byte, one to a line;
+// It promises: the exit is an error whenever an answer refuses; records are sent, and printed into a pipe, byte for byte;
 // a remote's password is read from standard input alone and never sent over plain http to another host. It runs no
 // loop beyond the command itself.
 //
@@ -13,10 +13,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
@@ -33,21 +33,22 @@ const defaultServer = "http://127.0.0.1:7942"
 type Global struct {
 	HTTP *http.Client // nil is Go's default
 
-	flags  *pflag.FlagSet
-	getenv func(string) string
-	lines  *bufio.Reader
+	flags    *pflag.FlagSet
+	getenv   func(string) string
+	lines    *bufio.Reader
+	terminal func(stream any) bool
 
 	server        string
 	user          string
 	password      string
 	passwordStdin bool
+	passwordRead  bool   // from standard input
 	context       string // of --ctx
-	placed        bool   // a context was used
 }
 
 // Flags adds the global flags, whose defaults come from the environment.
 func (g *Global) Flags(f *pflag.FlagSet, getenv func(string) string) {
-	g.flags, g.getenv = f, getenv
+	g.flags, g.getenv, g.terminal = f, getenv, isTerminal
 	def := func(name, fallback string) string {
 		if v := getenv(name); v != "" {
 			return v
@@ -60,7 +61,7 @@ func (g *Global) Flags(f *pflag.FlagSet, getenv func(string) string) {
 	f.StringVarP(&g.password, "password", "p", "", "password (NARAD_PASS)")
 	f.BoolVar(&g.passwordStdin, "password-stdin", false, "read the password from the first line of standard input")
 	if g.password == "" {
-		g.password = getenv("NARAD_PASS")
+		g.password = strings.TrimRight(getenv("NARAD_PASS"), "\r\n")
 	}
 	f.StringVar(&g.context, "ctx", "", "context to use for this command, one of narad ctx ls; not with NARAD_ADDR, NARAD_USER or NARAD_PASS")
 }
@@ -81,16 +82,26 @@ func baseURL(server string) string {
 	return "http://" + server
 }
 
-// line reads the next line of standard input, without its end.
-func (g *Global) line(cmd *cobra.Command, what string) (string, error) {
-	if g.lines == nil {
-		g.lines = bufio.NewReader(cmd.InOrStdin())
+// alias gives a flag a second name. A command has one such flag at most.
+func alias(f *pflag.FlagSet, name, second string) {
+	f.Lookup(name).Usage += " (also --" + second + ")"
+	f.SetNormalizeFunc(func(_ *pflag.FlagSet, given string) pflag.NormalizedName {
+		if given == second {
+			given = name
+		}
+		return pflag.NormalizedName(given)
+	})
+}
+
+// positional takes decimal numbers in the place of flags, for all of these flags or for none. It tells whether the arguments were such.
+func positional(f *pflag.FlagSet, args []string, flags ...string) bool {
+	for i, arg := range args {
+		n, err := strconv.ParseInt(arg, 10, 64)
+		if err != nil || len(args) != len(flags) || f.Changed(flags[i]) || f.Set(flags[i], strconv.FormatInt(n, 10)) != nil {
+			return false
+		}
 	}
-	s, err := g.lines.ReadString('\n')
-	if err != nil && (!errors.Is(err, io.EOF) || s == "") {
-		return "", fmt.Errorf("%s is expected on standard input", what)
-	}
-	return strings.TrimRight(s, "\r\n"), nil
+	return true
 }
 
 // connect makes the client of a command.
@@ -98,31 +109,29 @@ func (g *Global) connect(cmd *cobra.Command) (*client.Client, error) {
 	if err := g.useContext(); err != nil {
 		return nil, err
 	}
-	if g.passwordStdin {
+	if g.passwordStdin && !g.passwordRead {
 		var err error
-		if g.password, err = g.line(cmd, "the password"); err != nil {
+		if g.password, err = g.secret(cmd, "the password"); err != nil {
 			return nil, err
 		}
-		g.passwordStdin = false
+		g.passwordRead = true
+	}
+	if g.password != "" && g.exposed() {
+		cmd.PrintErrln("warning: your password goes to another machine over plain http; use https or a tunnel")
 	}
 	return client.New(client.Options{BaseURL: baseURL(g.server), User: g.user, Password: g.password, HTTP: g.HTTP, Name: "narad-cli"}), nil
 }
 
-// safeForSecrets refuses plain http to another host.
-func (g *Global) safeForSecrets() error {
-	if err := g.useContext(); err != nil {
-		return err
-	}
+// exposed tells whether requests go to another machine unencrypted.
+func (g *Global) exposed() bool {
 	u, err := url.Parse(baseURL(g.server))
-	if err != nil {
-		return errors.New("the server is no URL")
-	}
-	host := u.Hostname()
-	ip := net.ParseIP(host)
-	if u.Scheme == "https" || host == "localhost" || ip != nil && ip.IsLoopback() {
-		return nil
-	}
-	return errors.New("a remote's password is not sent over plain http to another host; use https or a tunnel to this one")
+	return err == nil && u.Scheme != "https" && u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback()
+}
+
+// jsonFlag adds --json to a command that prints a table for people and JSON for programs, and returns what tells which is wanted.
+func (g *Global) jsonFlag(cmd *cobra.Command) func() bool {
+	given := cmd.Flags().Bool("json", false, "print JSON, which is the default unless the output is a terminal")
+	return func() bool { return *given || !cmd.Flags().Changed("json") && !g.terminal(cmd.OutOrStdout()) }
 }
 
 // printJSON shows a value as indented JSON.

@@ -34,7 +34,7 @@ func (n *node) RoundTrip(r *http.Request) (*http.Response, error) {
 	rec := httptest.NewRecorder()
 	status, body, _ := strings.Cut(n.answers[0], " ")
 	n.answers = n.answers[1:]
-	rec.WriteHeader(map[string]int{"200": 200, "201": 201, "202": 202, "204": 204, "409": 409, "503": 503}[status])
+	rec.WriteHeader(map[string]int{"200": 200, "201": 201, "202": 202, "204": 204, "400": 400, "409": 409, "503": 503}[status])
 	if body != "" {
 		_, err = rec.WriteString(body)
 	}
@@ -54,6 +54,7 @@ func runWith(ctx context.Context, t http.RoundTripper, env map[string]string, st
 		}
 		return env[k]
 	})
+	g.terminal = func(any) bool { return env["TERM"] != "" }
 	root.AddCommand(Commands(g)...)
 	root.AddCommand(g.ReportCommand())
 	var out bytes.Buffer
@@ -120,7 +121,7 @@ func TestCommands(t *testing.T) {
 		{"replay a 1 7 -n 0", "", []string{`200 {"offset":9,"payload":{"a": 1}}`, "204"}, []string{"GET " + base + "/v1/topics/a/consume?offset=7&partition=1", "GET " + base + "/v1/topics/a/consume?offset=10&partition=1"}, "{\"a\": 1}\n"},
 		{"user add u --grant produce:a,b* --grant admin", "secret\n", []string{`201 {"username":"u"}`}, []string{"POST " + base + `/v1/users {"username":"u","password":"secret","grants":[{"action":"produce","patterns":["a","b*"]},{"action":"admin"}]}`}, `"username": "u"`},
 		{"user grant u", "", []string{`200 {"username":"u"}`}, []string{"PUT " + base + `/v1/users/u/grants {"grants":[]}`}, ""},
-		{"user ls", "", []string{`200 [{"username":"u","grants":[{"action":"consume","patterns":["a"]}]}]`}, []string{"GET " + base + "/v1/users"}, "consume:a"},
+		{"user ls --json=false", "", []string{`200 [{"username":"u","grants":[{"action":"consume","patterns":["a"]}]}]`}, []string{"GET " + base + "/v1/users"}, "consume:a"},
 		{"user rm u", "", []string{"204"}, []string{"DELETE " + base + "/v1/users/u"}, ""},
 		{"remote add r --url https://x --username s --max-in-flight 4", "remote-password\n", []string{`201 {"name":"r"}`}, []string{"POST " + base + `/v1/remotes {"name":"r","url":"https://x","username":"s","password":"remote-password","limits":{"max_in_flight":4}}`}, `"name": "r"`},
 		{"remote set r --max-in-flight 4 --check-interval 10s --compression zstd", "", []string{`200 {"name":"r"}`}, []string{"PATCH " + base + `/v1/remotes/r {"limits":{"max_in_flight":4,"check_interval_ms":10000,"compression":"zstd"}}`}, `"name": "r"`},
@@ -129,13 +130,13 @@ func TestCommands(t *testing.T) {
 		{"remote reencrypt", "", []string{`200 {"key_version":"aa","reencrypted":["r"],"already_current":[],"failed":[]}`}, []string{"POST " + base + "/v1/cluster/reencrypt-remotes"}, `"reencrypted": [`},
 		{"remote test r --topic t --source s", "", []string{`200 {"remote":"r","result":"pass"}`}, []string{"POST " + base + `/v1/remotes/r/test {"topic":"t","source":"s"}`}, `"result": "pass"`},
 		{"remote ls --no-nodes", "", []string{`200 {"allowlist":"none"}`}, []string{"GET " + base + "/v1/remotes?nodes=false"}, `"allowlist": "none"`},
-		{"cluster members", "", []string{`200 {"members":[{"id":"n1","addr":"n1:7944","status":"alive","leader":true,"voter":true,"owned_partitions":3,"heartbeat_age_seconds":0},{"id":"n2","status":"dead","draining":true,"decommission_blocked":[{"code":"owner_dead"}]}]}`}, []string{"GET " + base + "/v1/cluster/members"}, "n2  dead, draining  follower  0           0      -"},
+		{"cluster members --json=false", "", []string{`200 {"members":[{"id":"n1","addr":"n1:7944","status":"alive","leader":true,"voter":true,"owned_partitions":3,"heartbeat_age_seconds":0},{"id":"n2","status":"dead","draining":true,"decommission_blocked":[{"code":"owner_dead"}]}]}`}, []string{"GET " + base + "/v1/cluster/members"}, "n2  dead, draining  follower  0           0      -"},
 		{"cluster members --detail", "", []string{`200 {"members":[{"id":"n1","partitions":[{"topic":"a","partitions":[0]}]}]}`}, []string{"GET " + base + "/v1/cluster/members?detail=true"}, `"topic": "a"`},
 		{"cluster members forget n9", "", []string{`200 {"id":"n9","voter":true}`}, []string{"POST " + base + "/v1/cluster/members/n9/forget"}, `"voter": true`},
 		{"cluster decommission n2", "", []string{"204"}, []string{"POST " + base + "/v1/cluster/members/n2/decommission"}, ""},
 		{"cluster decommission n2 --dry-run", "", []string{`200 {"member":"n2","reasons":["owner_dead"]}`}, []string{"POST " + base + "/v1/cluster/members/n2/decommission?dry_run=true"}, "owner_dead"},
 		{"cluster decommission n2 --cancel", "", []string{"204"}, []string{"DELETE " + base + "/v1/cluster/members/n2/decommission"}, ""},
-		{"cluster moves", "", []string{`200 {"moves":[{"topic":"a","partition":1,"from":"n1","to":"n2"}]}`}, []string{"GET " + base + "/v1/cluster/moves"}, "a      1          n1    n2  -"},
+		{"cluster moves --json=false", "", []string{`200 {"moves":[{"topic":"a","partition":1,"from":"n1","to":"n2"}]}`}, []string{"GET " + base + "/v1/cluster/moves"}, "a      1          n1    n2  -"},
 		{"cluster moves abort a 1 --target n2", "", []string{`200 {"moves":[{"topic":"a","partition":1,"to":"n2"}]}`, `202 {"note":"stays"}`}, []string{"GET " + base + "/v1/cluster/moves", "POST " + base + "/v1/cluster/moves/a/1/abort"}, "stays"},
 		{"remote rm r --force", "", []string{"204"}, []string{"DELETE " + base + "/v1/remotes/r?force=true"}, ""},
 	}

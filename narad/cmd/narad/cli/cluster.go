@@ -22,12 +22,13 @@ func clusterCommand(g *Global) *cobra.Command {
 func membersCommand(g *Global) *cobra.Command {
 	cmd := &cobra.Command{Use: "members", Short: "List the members", Args: cobra.NoArgs}
 	detail := cmd.Flags().Bool("detail", false, "everything as JSON, with the partitions of each")
+	asJSON := g.jsonFlag(cmd)
 	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
 		all, err := c.Members(cmd.Context(), *detail)
 		if err != nil {
 			return err
 		}
-		if *detail {
+		if *detail || asJSON() {
 			return printJSON(cmd, all)
 		}
 		return showMembers(cmd, all.Members)
@@ -116,13 +117,18 @@ var errOtherTarget = errors.New("the partition does not move to this member")
 
 func movesCommand(g *Global) *cobra.Command {
 	cmd := &cobra.Command{Use: "moves", Short: "List the partitions that are on their way to another member", Args: cobra.NoArgs}
-	detail := cmd.Flags().Bool("detail", false, "everything as JSON")
+	detail := cmd.Flags().Bool("detail", false, "everything as JSON, with the progress of each")
+	asJSON := g.jsonFlag(cmd)
 	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
-		all, err := c.Moves(cmd.Context())
+		list := c.Moves
+		if *detail {
+			list = c.MovesInDetail
+		}
+		all, err := list(cmd.Context())
 		if err != nil {
 			return err
 		}
-		if *detail {
+		if *detail || asJSON() {
 			return printJSON(cmd, all)
 		}
 		return showMoves(cmd, all.Moves)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -44,6 +46,11 @@ func (p place) check() error {
 		return errServer
 	}
 	return nil
+}
+
+// isAt tells whether a server is the context's own.
+func (p place) isAt(server string) bool {
+	return strings.TrimRight(baseURL(p.Server), "/") == strings.TrimRight(baseURL(server), "/")
 }
 
 // contextsFile is where contexts are, empty when the user has no folder for settings.
@@ -86,8 +93,23 @@ func (g *Global) readContexts() (contexts, error) {
 	return all, nil
 }
 
-// changeContexts replaces the file in one step.
+// changeContexts replaces the file in one step. Commands that do so at the same time take turns, by a lock on the folder.
 func (g *Global) changeContexts(change func(*contexts) error) error {
+	file := g.contextsFile()
+	if file == "" {
+		return errors.New("there is no home folder to keep contexts in; NARAD_CONFIG_DIR names one for them")
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
+		return err
+	}
+	dir, err := os.Open(filepath.Dir(file))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }() // releases the lock
+	if err = syscall.Flock(int(dir.Fd()), syscall.LOCK_EX); err != nil {
+		return fmt.Errorf("lock %s: %w", dir.Name(), err)
+	}
 	all, err := g.readContexts()
 	if err != nil {
 		return err
@@ -98,15 +120,8 @@ func (g *Global) changeContexts(change func(*contexts) error) error {
 	if err = change(&all); err != nil {
 		return err
 	}
-	file := g.contextsFile()
-	if file == "" {
-		return errors.New("there is no home folder to keep contexts in; NARAD_CONFIG_DIR names one for them")
-	}
 	body, err := json.MarshalIndent(all, "", "  ")
 	if err != nil {
-		return err
-	}
-	if err = os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		return err
 	}
 	return vfs.WriteFile(vfs.OS(), file, append(body, '\n'), 0o600)
@@ -127,46 +142,58 @@ func (g *Global) environment() string {
 	return strings.Join(names, ", ")
 }
 
-// useContext takes what no flag says from the context of --ctx, else from the selected one unless something else names the server. A context and
-// the environment are never mixed, so that no password reaches a server that it is not for.
+// given tells whether a flag or its variable is set.
+func (g *Global) given(flag, variable string) bool {
+	return g.flags.Changed(flag) || g.getenv(variable) != ""
+}
+
+// useContext takes what neither a flag nor the environment says from the context of --ctx, or else from the selected one. A context's user goes
+// to its own server alone, and its password with its own user alone.
 func (g *Global) useContext() error {
-	named := g.flags.Changed("ctx")
-	if g.placed || !named && (g.flags.Changed("server") || g.getenv("NARAD_ADDR") != "") {
-		return nil
-	}
-	env := g.environment()
-	if named && env != "" {
+	named, addressed := g.flags.Changed("ctx"), g.given("server", "NARAD_ADDR")
+	if env := g.environment(); named && env != "" {
 		return fmt.Errorf("--ctx does not go with %s: unset what is set, or leave --ctx out", env)
 	}
 	all, err := g.readContexts()
-	if err != nil {
-		return err
+	name := all.Selected
+	if named {
+		name = g.context
 	}
-	name := g.context
-	if !named {
-		name = all.Selected
-	}
-	switch {
-	case !named && name == "":
+	p, missing := all.get(name)
+	switch elsewhere := addressed && !p.isAt(g.server); {
+	case !named && (elsewhere || name == "" && err == nil): // a damaged file stops no command that does not need it
 		return nil
-	case env != "":
-		return fmt.Errorf("the selected context %q does not go with %s: unset what is set, or name the server too, by --server or NARAD_ADDR", name, env)
+	case err != nil || missing != nil:
+		return cmp.Or(err, missing)
+	case elsewhere:
+		return fmt.Errorf("--ctx does not go with another --server: the credentials of %q are for %s", name, p.Server)
 	}
-	p, err := all.get(name)
-	if err != nil {
-		return err
-	}
-	g.placed = true
-	if !g.flags.Changed("server") {
-		g.server = p.Server
-	}
-	if !g.flags.Changed("user") {
+	g.server = p.Server
+	if !g.given("user", "NARAD_USER") {
 		g.user = p.User
 	}
-	if g.user == p.User && !g.flags.Changed("password") { // another user has another password
+	if g.user == p.User && !g.given("password", "NARAD_PASS") && !g.passwordRead {
 		g.password = p.Password
 	}
 	return nil
+}
+
+// keepPassword puts a user's new password into the contexts that keep one for that user on this server.
+func (g *Global) keepPassword(cmd *cobra.Command, user, password string) error {
+	keeps := func(p place) bool { return p.isAt(g.server) && p.User == user && p.Password != "" }
+	if known, _ := g.readContexts(); !slices.ContainsFunc(slices.Collect(maps.Values(known.Contexts)), keeps) { // a damaged file keeps none
+		return nil
+	}
+	return g.changeContexts(func(all *contexts) error {
+		for name, p := range all.Contexts {
+			if keeps(p) {
+				p.Password = password
+				all.Contexts[name] = p
+				cmd.PrintErrf("note: context %s gets the new password\n", name)
+			}
+		}
+		return nil
+	})
 }
 
 func contextCommand(g *Global) *cobra.Command {
@@ -183,12 +210,12 @@ func contextAdd(g *Global) *cobra.Command {
 	return &cobra.Command{
 		Use: "add NAME --server URL", Short: "Keep a server and a user, in place of what had the name", Args: cobra.ExactArgs(1),
 		Long: "Keep a server and a user, in place of what had the name. A password is kept, as plain text in a file that only you can read, when\n" +
-			"--password-stdin or --password gives it here; one of NARAD_PASS is not.",
+			"--password-stdin or --password gives it here; one of NARAD_PASS is not. The first context is selected.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !contextName.MatchString(args[0]) {
 				return errors.New("the name of a context has 1 to 64 of A-Za-z0-9._@-")
 			}
-			if !g.flags.Changed("server") && g.getenv("NARAD_ADDR") == "" {
+			if !g.given("server", "NARAD_ADDR") {
 				return errors.New("--server is needed: URL or host:port of a node")
 			}
 			p := place{Server: g.server, User: g.user}
@@ -200,7 +227,7 @@ func contextAdd(g *Global) *cobra.Command {
 			}
 			if g.passwordStdin {
 				var err error
-				if p.Password, err = g.line(cmd, "the password"); err != nil {
+				if p.Password, err = g.secret(cmd, "the password"); err != nil {
 					return err
 				}
 			}
@@ -208,6 +235,9 @@ func contextAdd(g *Global) *cobra.Command {
 				return errors.New("a password needs --user")
 			}
 			return g.changeContexts(func(all *contexts) error {
+				if len(all.Contexts) == 0 {
+					all.Selected = args[0]
+				}
 				all.Contexts[args[0]] = p
 				return nil
 			})
@@ -232,10 +262,10 @@ func contextSelect(g *Global) *cobra.Command {
 	}
 }
 
-// noteEnvironment says why a selected context is not used.
+// noteEnvironment says what overrides the selected context.
 func (g *Global) noteEnvironment(cmd *cobra.Command) {
 	if env := g.environment(); env != "" {
-		cmd.PrintErrln("note: no context is used while these are set:", env)
+		cmd.PrintErrln("note: these override the selected context:", env)
 	}
 }
 

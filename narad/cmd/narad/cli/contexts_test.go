@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
 )
 
 // asked is where a command went, and as whom.
@@ -47,8 +50,9 @@ func TestContexts(t *testing.T) {
 		require.Equal(t, wantURL, url, args)
 		require.Equal(t, wantAuth, auth, args)
 	}
-	check(local, ":", nil) // none is selected yet
-	check(lab, "bob:", nil, "--ctx", "lab")
+	check(prod, "ann:kept-secret", nil) // the first is selected
+	ctx("select", "lab")
+	check(lab, "bob:", nil)
 	ctx("select", "prod")
 	require.Contains(t, ctx("ls"), "*         prod  https://prod:1  ann   kept")
 	check(prod, "ann:kept-secret", nil)
@@ -57,7 +61,10 @@ func TestContexts(t *testing.T) {
 	check(prod, "ann:typed", nil, "--password-stdin")
 	check(prod, "eve:", nil, "-u", "eve")
 	check("DELETE http://other:3/v1/topics/a", ":", nil, "-s", "other:3")
-	check("DELETE http://other:3/v1/topics/a", "ann:kept-secret", nil, "-s", "other:3", "--ctx", "prod")
+	check("DELETE http://other:3/v1/topics/a", ":", map[string]string{"NARAD_ADDR": "other:3"})
+	check(prod, "ann:kept-secret", nil, "-s", "https://prod:1/", "--ctx", "prod")
+	check(prod, "ann:x", map[string]string{"NARAD_PASS": "x\n"})
+	check(prod, "cid:", map[string]string{"NARAD_USER": "cid"})
 	check("DELETE http://other:3/v1/topics/a", "cid:x", map[string]string{"NARAD_ADDR": "other:3", "NARAD_USER": "cid", "NARAD_PASS": "x"})
 
 	// A remote's password is not sent over plain http to a context's server either.
@@ -68,8 +75,15 @@ func TestContexts(t *testing.T) {
 		_, err = run(&node{}, map[string]string{"NARAD_CONFIG_DIR": dir, name: "x"}, "", "--ctx", "prod", "topic", "ls")
 		require.ErrorContains(t, err, "--ctx does not go with "+name)
 	}
-	_, err = run(&node{}, map[string]string{"NARAD_CONFIG_DIR": dir, "NARAD_PASS": "x"}, "", "topic", "ls")
-	require.ErrorContains(t, err, `the selected context "prod" does not go with NARAD_PASS`)
+	for _, other := range []string{"other:3", "http://prod:1"} {
+		_, err = run(&node{}, env, "", "--ctx", "prod", "-s", other, "topic", "ls")
+		require.ErrorContains(t, err, "--ctx does not go with another --server")
+	}
+
+	_, err = run(&node{answers: []string{"204"}}, env, "changed\n", "user", "passwd")
+	require.NoError(t, err)
+	check(prod, "ann:changed", nil)
+	check(lab, "bob:", nil, "--ctx", "lab")
 
 	ctx("add", "prod", "-s", "https://prod:1", "-u", "ann") // without the password now, and selected still
 	check(prod, "ann:", nil)
@@ -120,4 +134,19 @@ func TestADamagedFileOfContexts(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, body, string(left))
 	}
+}
+
+func TestContextsThatAreAddedAtOnce(t *testing.T) {
+	env := map[string]string{"NARAD_CONFIG_DIR": filepath.Join(t.TempDir(), "new")}
+	var all errgroup.Group
+	for i := range 16 {
+		all.Go(func() error {
+			_, err := run(&node{}, env, "", "ctx", "add", fmt.Sprint(i), "-s", "host:1")
+			return err
+		})
+	}
+	require.NoError(t, all.Wait())
+	out, err := run(&node{}, env, "", "ctx", "ls")
+	require.NoError(t, err)
+	require.Equal(t, 16, strings.Count(out, "host:1"))
 }

@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -37,19 +35,22 @@ func topicResume(g *Global) *cobra.Command {
 }
 
 func topicSkip(g *Global) *cobra.Command {
-	return &cobra.Command{
-		Use: "skip PARENT CHILD PARTITION OFFSET", Short: "Let a remote child pass the record that it is blocked on", Args: cobra.ExactArgs(4),
-		RunE: g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
-			partition, perr := strconv.Atoi(args[2])
-			offset, oerr := strconv.ParseInt(args[3], 10, 64)
-			if errors.Join(perr, oerr) != nil {
-				return fmt.Errorf("PARTITION and OFFSET are numbers, as in blocked_at of `narad topic children %s`", args[0])
-			}
-			t, err := c.Skip(cmd.Context(), args[0], args[1], partition, offset)
-			if err != nil {
-				return err
-			}
-			return printJSON(cmd, t)
-		}),
+	cmd := &cobra.Command{
+		Use: "skip PARENT CHILD {--partition P --offset N | PARTITION OFFSET}", Short: "Let a remote child pass the record that it is blocked on",
+		Args: cobra.MinimumNArgs(2),
 	}
+	f := cmd.Flags()
+	partition := f.Int("partition", 0, "partition of the record")
+	offset := f.Int64("offset", 0, "offset of the record")
+	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
+		if !positional(f, args[2:], "partition", "offset") || !f.Changed("partition") || !f.Changed("offset") {
+			return fmt.Errorf("--partition and --offset are both needed, once: the numbers in blocked_at of `narad topic children %s`", args[0])
+		}
+		t, err := c.Skip(cmd.Context(), args[0], args[1], *partition, *offset)
+		if err != nil {
+			return err
+		}
+		return printJSON(cmd, t)
+	})
+	return cmd
 }

@@ -1,11 +1,15 @@
 package cli
 
 import (
-	"bufio"
+	"context"
 	"errors"
-	"io"
+	"fmt"
+	"math"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -13,162 +17,240 @@ import (
 	"narad.example/narad/wire"
 )
 
-// batch is how many lines `pub --lines` sends at once.
-const batch = 500
+// peekEvery is between two looks at a topic that has nothing new.
+const peekEvery = 250 * time.Millisecond
 
-func pubCommand(g *Global) *cobra.Command {
-	var key string
-	var partition int
-	var lines bool
-	cmd := &cobra.Command{
-		Use: "pub TOPIC [PAYLOAD]", Short: "Store a record, from the argument or standard input", Args: cobra.RangeArgs(1, 2),
-	}
+var errNoRecord = errors.New("no record came in time")
+
+// reading is one `narad sub` or `narad replay`.
+type reading struct {
+	partition, count int
+	from, to         int64
+	wait             time.Duration
+	raw, quoted      bool
+
+	cmd    *cobra.Command
+	client *client.Client
+	topic  string
+	shown  int
+}
+
+// command adds the flags that both commands have.
+func (r *reading) command(g *Global, cmd *cobra.Command, read func(ctx context.Context, args []string) error) {
 	f := cmd.Flags()
-	f.StringVarP(&key, "key", "k", "", "key of the record")
-	f.IntVar(&partition, "partition", -1, "partition of the record")
-	f.BoolVar(&lines, "lines", false, "each line of standard input is a record")
+	f.IntVar(&r.partition, "partition", -1, "only this partition")
+	f.IntVarP(&r.count, "count", "n", 0, "stop after so many records; 0 goes on")
+	f.BoolVar(&r.raw, "raw", false, "print the payloads alone, one to a line, which is the default unless the output is a terminal")
+	f.BoolVar(&r.quoted, "quoted", false, "print text as JSON strings")
 	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
-		if g.lines == nil {
-			g.lines = bufio.NewReader(cmd.InOrStdin())
+		if r.from < 0 || r.to < 0 || r.count < 0 {
+			return errors.New("offsets and --count are at least 0")
 		}
-		rec := wire.NewRecord{Key: []byte(key), Partition: partition}
-		switch {
-		case lines && len(args) == 2:
-			return errors.New("--lines and a payload exclude each other")
-		case lines:
-			return pubLines(cmd, g.lines, c, args[0], rec)
-		case len(args) == 2:
-			rec.Payload = []byte(args[1])
-		default:
-			var err error
-			if rec.Payload, err = io.ReadAll(g.lines); err != nil {
-				return err
-			}
+		if !f.Changed("raw") {
+			r.raw = !g.terminal(cmd.OutOrStdout())
 		}
-		o := client.ProduceOptions{Key: key}
-		if partition >= 0 {
-			o.Partition = &partition
-		}
-		return c.Produce(cmd.Context(), args[0], rec.Payload, o)
+		r.cmd, r.client, r.topic = cmd, c, args[0]
+		return read(cmd.Context(), args[1:])
 	})
-	return cmd
 }
 
-// pubLines sends each line that is not empty, in batches of at most 500 records or 1 MiB.
-func pubLines(cmd *cobra.Command, in *bufio.Reader, c *client.Client, topic string, rec wire.NewRecord) error {
-	var recs []wire.NewRecord
-	size := 0
-	flush := func() error {
-		if len(recs) == 0 {
-			return nil
-		}
-		err := c.ProduceBatch(cmd.Context(), topic, "", recs)
-		recs, size = recs[:0], 0
-		return err
-	}
-	for {
-		line, err := in.ReadBytes('\n')
-		end := errors.Is(err, io.EOF)
-		if err != nil && !end {
-			return err
-		}
-		if n := len(line); n > 0 && line[n-1] == '\n' {
-			line = line[:n-1]
-		}
-		if len(line) > 0 {
-			rec.Payload = line
-			recs, size = append(recs, rec), size+len(line)
-		}
-		if end || len(recs) == batch || size > wire.MaxPayload {
-			if err = flush(); err != nil || end {
-				return err
-			}
-		}
-	}
-}
+func (r *reading) wantsMore() bool { return r.count == 0 || r.shown < r.count }
 
 func subCommand(g *Global) *cobra.Command {
-	var partition, count int
-	var wait time.Duration
-	var noAck, quoted bool
-	cmd := &cobra.Command{Use: "sub TOPIC", Short: "Consume records, one to a line, and ack each once it is printed", Args: cobra.ExactArgs(1)}
+	var r reading
+	cmd := &cobra.Command{Use: "sub TOPIC", Short: "Consume records and ack each once it is printed, or watch them with --peek", Args: cobra.ExactArgs(1)}
 	f := cmd.Flags()
-	f.IntVar(&partition, "partition", -1, "only this partition")
-	f.IntVarP(&count, "count", "n", 0, "stop after so many records; 0 goes on")
-	f.DurationVar(&wait, "wait", 5*time.Second, "how long to wait for a record; with --count 0 it waits again and again")
-	f.BoolVar(&noAck, "no-ack", false, "leave the leases to run out")
-	f.BoolVar(&quoted, "quoted", false, "print text as JSON strings")
-	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
-		o := client.ConsumeOptions{Wait: wait}
-		if partition >= 0 {
-			o.Partition = &partition
+	f.DurationVar(&r.wait, "wait", 5*time.Second, "how long to wait for a record; with --count 0 it waits again and again")
+	noAck := f.Bool("no-ack", false, "leave the leases to run out")
+	peek := f.Bool("peek", false, "read from the present end without leases, so that consumers miss nothing")
+	f.Int64Var(&r.from, "from", 0, "with --peek, begin at this offset")
+	r.command(g, cmd, func(ctx context.Context, _ []string) (err error) {
+		switch {
+		case *peek:
+			err = r.peek(ctx)
+		case f.Changed("from"):
+			return errors.New("--from needs --peek: a consumer cannot choose its offset")
+		default:
+			err = r.consume(ctx, !*noAck)
 		}
-		for n := 0; count == 0 || n < count; {
-			m, err := c.Consume(cmd.Context(), args[0], o)
-			if err != nil {
-				return err
-			}
-			if m == nil && count > 0 {
-				return errors.New("no record came in time")
-			}
-			if m == nil && wait <= 0 {
-				return nil // without a wait, empty is the end
-			}
-			if m == nil {
-				continue
-			}
-			if err = show(cmd, m, quoted); err != nil {
-				return err
-			}
-			n++
-			if noAck {
-				continue
-			}
-			if err = c.Settle(cmd.Context(), args[0], m.ReceiptHandle, client.Ack); err != nil {
-				return err
-			}
+		cmd.PrintErrf("%d message(s)\n", r.shown)
+		if r.count == 0 && (errors.Is(err, errNoRecord) || errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx))) {
+			return nil // it ends with Ctrl-C, or without a wait when the topic is empty
 		}
-		return nil
+		return err
 	})
 	return cmd
+}
+
+// endless tells whether a wait that brought nothing is followed by another.
+func (r *reading) endless() bool { return r.count == 0 && r.wait > 0 }
+
+func (r *reading) consume(ctx context.Context, ack bool) error {
+	for r.wantsMore() {
+		m, err := r.client.Consume(ctx, r.topic, client.ConsumeOptions{Wait: r.wait, Partition: optional(r.partition)})
+		switch {
+		case err != nil:
+			return err
+		case m == nil && r.endless():
+			continue
+		case m == nil:
+			return errNoRecord
+		}
+		if err = r.show(m); err == nil && ack {
+			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience) // what was printed is acked, also after Ctrl-C
+			err = r.client.Settle(last, r.topic, m.ReceiptHandle, client.Ack)
+			cancel()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// peek follows the ends of the partitions. A partition that is added meanwhile is read from its start.
+func (r *reading) peek(ctx context.Context) error {
+	all, err := r.partitions(ctx)
+	next := map[int]int64{}
+	for _, p := range all {
+		if next[p.Index] = p.HighWatermark; r.cmd.Flags().Changed("from") {
+			next[p.Index] = r.from
+		}
+	}
+	for last := time.Now(); err == nil; all, err = r.partitions(ctx) {
+		before := r.shown
+		for _, p := range all {
+			if next[p.Index], err = r.showRange(ctx, p.Index, r.retained(p, next[p.Index]), p.HighWatermark); err != nil {
+				return err
+			}
+		}
+		switch {
+		case !r.wantsMore():
+			return nil
+		case r.shown > before:
+			last = time.Now()
+		case !r.endless() && time.Since(last) >= r.wait:
+			return errNoRecord
+		case sleep(ctx, peekEvery) != nil:
+			return ctx.Err()
+		}
+	}
+	return err
 }
 
 func replayCommand(g *Global) *cobra.Command {
-	var count int
-	var quoted bool
-	cmd := &cobra.Command{Use: "replay TOPIC PARTITION OFFSET", Short: "Print records again, without leases", Args: cobra.ExactArgs(3)}
-	cmd.Flags().IntVarP(&count, "count", "n", 1, "how many records; 0 goes to the end")
-	cmd.Flags().BoolVar(&quoted, "quoted", false, "print text as JSON strings")
-	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
-		partition, err := strconv.Atoi(args[1])
-		if err != nil {
-			return errors.New("PARTITION must be a number")
+	var r reading
+	cmd := &cobra.Command{
+		Use: "replay TOPIC [PARTITION OFFSET]", Short: "Print records again, without leases", Args: cobra.MinimumNArgs(1),
+		Long: "Print records again, without leases: all that the topic has, unless flags narrow it. With PARTITION and OFFSET it is one record,\n" +
+			"unless --count or --to says otherwise.",
+	}
+	f := cmd.Flags()
+	f.Int64Var(&r.from, "from", 0, "first offset; absent is the oldest")
+	f.Int64Var(&r.to, "to", 0, "offset behind the last; absent is the present end")
+	r.command(g, cmd, func(ctx context.Context, args []string) error {
+		if !f.Changed("to") {
+			r.to = math.MaxInt64
 		}
-		offset, err := strconv.ParseInt(args[2], 10, 64)
-		if err != nil {
-			return errors.New("OFFSET must be a number")
+		switch {
+		case !positional(f, args, "partition", "from"):
+			return errors.New("PARTITION and OFFSET are two numbers, in the place of --partition and --from")
+		case r.to < r.from:
+			return errors.New("--to is below --from")
+		case len(args) == 0:
+			return r.replayAll(ctx)
+		case !f.Changed("count") && !f.Changed("to"):
+			r.count = 1
 		}
-		for n := 0; count == 0 || n < count; n++ {
-			m, err := c.Replay(cmd.Context(), args[0], partition, offset)
-			if err != nil || m == nil {
-				return err
-			}
-			if err = show(cmd, m, quoted); err != nil {
-				return err
-			}
-			offset = m.Offset + 1
-		}
-		return nil
+		return r.replay(ctx, r.partition, r.from, r.to)
 	})
 	return cmd
 }
 
-// show prints a record's payload and a newline.
-func show(cmd *cobra.Command, m *wire.Message, quoted bool) error {
-	p, err := client.Payload(m, quoted)
-	if err != nil {
+func (r *reading) replayAll(ctx context.Context) error {
+	all, err := r.partitions(ctx)
+	for _, p := range all {
+		if err == nil && r.wantsMore() {
+			err = r.replay(ctx, p.Index, r.retained(p, r.from), min(r.to, p.HighWatermark))
+		}
+	}
+	return err
+}
+
+func (r *reading) replay(ctx context.Context, partition int, from, to int64) error {
+	before := r.shown
+	end, err := r.showRange(ctx, partition, from, to)
+	r.cmd.PrintErrf("%d message(s) replayed from p%d [%d, %d)\n", r.shown-before, partition, from, end)
+	return err
+}
+
+// partitions describes those that are to be read. One that cannot be read is an error, since it would look like an empty one.
+func (r *reading) partitions(ctx context.Context) ([]wire.PartitionStats, error) {
+	d, err := r.client.Topic(ctx, r.topic, optional(r.partition))
+	if d.Remote != nil {
+		return nil, fmt.Errorf("remote child %q lives on remote %s; read it there", r.topic, d.Remote.Name)
+	}
+	for _, p := range d.PartitionStats {
+		if p.Status != "ok" {
+			return nil, fmt.Errorf("partition %d is unavailable: its owner %s is %s; --partition reads another", p.Index, p.OwnerNode, p.OwnerLiveness)
+		}
+	}
+	return d.PartitionStats, err
+}
+
+// retained is the first offset from this one on that a partition still has.
+func (r *reading) retained(p wire.PartitionStats, offset int64) int64 {
+	if offset < p.OldestOffset {
+		r.cmd.PrintErrf("note: p%d [%d, %d) has aged out of retention\n", p.Index, offset, p.OldestOffset)
+	}
+	return max(offset, p.OldestOffset)
+}
+
+// showRange prints the records of [from, to), and returns the offset to go on at.
+func (r *reading) showRange(ctx context.Context, partition int, from, to int64) (int64, error) {
+	for from < to && r.wantsMore() {
+		m, err := r.client.Replay(ctx, r.topic, partition, from)
+		if err != nil || m == nil || m.Offset >= to {
+			return from, err
+		}
+		if err = r.show(m); err != nil {
+			return from, err
+		}
+		from = m.Offset + 1
+	}
+	return from, nil
+}
+
+func (r *reading) show(m *wire.Message) error {
+	line, err := client.Payload(m, r.quoted)
+	key, badKey := client.Key(m)
+	if err = errors.Join(err, badKey); err != nil {
 		return err
 	}
-	_, err = cmd.OutOrStdout().Write(append(p, '\n'))
+	if !r.raw {
+		line = fmt.Appendf(nil, "[p%d @%d] %s%s %s", m.Partition, m.Offset, keyLabel(string(key)), time.Unix(m.Timestamp, 0).Format(time.RFC3339), legible(string(line)))
+	}
+	if _, err = r.cmd.OutOrStdout().Write(append(line, '\n')); err == nil {
+		r.shown++
+	}
 	return err
+}
+
+func keyLabel(key string) string {
+	switch quoted := strconv.Quote(key); {
+	case key == "":
+		return ""
+	case quoted != `"`+key+`"` || strings.Contains(key, " "):
+		key = quoted
+	}
+	return "key=" + key + " "
+}
+
+// legible is a payload for a terminal, which must not take any of it for a command.
+func legible(payload string) string {
+	text := strings.TrimRight(strings.ReplaceAll(payload, "\r\n", "\n"), "\n")
+	if !utf8.ValidString(text) || strings.ContainsFunc(text, func(c rune) bool { return unicode.IsControl(c) && c != '\n' && c != '\t' }) {
+		return fmt.Sprintf("%x (binary, %d bytes)", payload, len(payload))
+	}
+	return text
 }

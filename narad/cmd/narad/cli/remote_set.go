@@ -11,27 +11,47 @@ import (
 	"narad.example/narad/wire"
 )
 
-// remoteFlags are the fields that `remote set` can change.
+// remoteFlags are the fields of `remote add` and `remote set`.
 type remoteFlags struct {
 	url, username, caFile   string
-	noCA, password          bool
+	noCA, password, stdin   bool
 	inFlight                int
 	compression             string
 	request, idle, age, gap time.Duration
 }
 
-func (r *remoteFlags) add(f *pflag.FlagSet) {
+func (r *remoteFlags) add(cmd *cobra.Command) {
+	f := cmd.Flags()
 	f.StringVar(&r.url, "url", "", "https URL of the cluster")
 	f.StringVar(&r.username, "username", "", "user there")
-	f.StringVar(&r.caFile, "ca", "", "file of the certificates to trust")
-	f.BoolVar(&r.noCA, "no-ca", false, "trust the system's certificates again")
-	f.BoolVar(&r.password, "new-password", false, "change the password too")
+	f.StringVar(&r.caFile, "ca-file", "", "file of the certificates to trust")
+	f.BoolVar(&r.noCA, "no-ca", false, "trust the system's certificates, as a new remote does by default")
+	f.BoolVar(&r.stdin, "remote-password-stdin", false, "read the remote's password from standard input")
 	f.IntVar(&r.inFlight, "max-in-flight", 0, "requests at once per node")
 	f.StringVar(&r.compression, "compression", "", "none or zstd")
 	f.DurationVar(&r.request, "request-timeout", 0, "time for one request")
 	f.DurationVar(&r.idle, "idle-conn-timeout", 0, "how long an idle connection is kept")
 	f.DurationVar(&r.age, "conn-max-age", 0, "how long a connection is used")
 	f.DurationVar(&r.gap, "check-interval", 0, "time between two checks of a target")
+	alias(f, "ca-file", "ca")
+	cmd.MarkFlagsMutuallyExclusive("ca-file", "no-ca")
+}
+
+// connect makes the client and reads the remote's password. Where the password must not be sent, it is not asked for.
+func (r *remoteFlags) connect(g *Global, cmd *cobra.Command) (c *client.Client, password string, err error) {
+	if r.stdin && g.passwordStdin {
+		return nil, "", errors.New("--password-stdin and --remote-password-stdin exclude each other: take your own password from a context or NARAD_PASS")
+	}
+	if err = g.useContext(); err != nil {
+		return nil, "", err
+	}
+	if g.exposed() {
+		return nil, "", errors.New("a remote's password is not sent over plain http to another host; use https or a tunnel to this one")
+	}
+	if c, err = g.connect(cmd); err == nil {
+		password, err = g.secret(cmd, "the remote's password")
+	}
+	return c, password, err
 }
 
 // patch names what the flags that were given change, and whether that needs the password: a new one, or a field that it was sealed
@@ -71,7 +91,7 @@ func (r *remoteFlags) patch(f *pflag.FlagSet) (p wire.PatchRemote, password bool
 	if l != (wire.PatchLimits{}) {
 		p.Limits = &l
 	}
-	password = r.password || p.URL != nil || p.Username != nil || p.CAPEM != nil
+	password = r.password || r.stdin || p.URL != nil || p.Username != nil || p.CAPEM != nil
 	if !password && p.Limits == nil {
 		return p, false, errors.New("nothing to change: give a flag at least")
 	}
@@ -84,28 +104,22 @@ func remoteSet(g *Global) *cobra.Command {
 		Use: "set NAME", Short: "Change a remote; only the flags given count. The password, where one is needed, is the next line of standard input",
 		Args: cobra.ExactArgs(1),
 	}
-	flags.add(cmd.Flags())
-	cmd.MarkFlagsMutuallyExclusive("ca", "no-ca")
+	flags.add(cmd)
+	cmd.Flags().BoolVar(&flags.password, "new-password", false, "change the password too")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		req, password, err := flags.patch(cmd.Flags())
 		if err != nil {
 			return err
 		}
+		var c *client.Client
 		if password {
-			if err = g.safeForSecrets(); err != nil { // before a password is asked for
-				return err
-			}
+			req.Password = new(string)
+			c, *req.Password, err = flags.connect(g, cmd)
+		} else {
+			c, err = g.connect(cmd)
 		}
-		c, err := g.connect(cmd)
 		if err != nil {
 			return err
-		}
-		if password {
-			secret, lineErr := g.line(cmd, "the remote's password")
-			if lineErr != nil {
-				return lineErr
-			}
-			req.Password = &secret
 		}
 		r, err := c.Remotes().Patch(cmd.Context(), args[0], req)
 		if err != nil {
@@ -133,7 +147,7 @@ func remoteTest(g *Global) *cobra.Command {
 			return err
 		}
 		if t.Result != wire.CheckPass {
-			return errors.New("the check failed: " + t.Class)
+			return errors.New("remote test failed: " + t.Class)
 		}
 		return nil
 	})

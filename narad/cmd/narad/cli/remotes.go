@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,37 +19,28 @@ func remoteCommand(g *Global) *cobra.Command {
 }
 
 func remoteAdd(g *Global) *cobra.Command {
-	var req wire.CreateRemote
-	var limits wire.Limits
-	var caFile string
+	var flags remoteFlags
 	cmd := &cobra.Command{
 		Use: "add NAME", Short: "Make a remote whose password is the next line of standard input", Args: cobra.ExactArgs(1),
 	}
-	f := cmd.Flags()
-	f.StringVar(&req.URL, "url", "", "https URL of the cluster")
-	f.StringVar(&req.Username, "username", "", "user there")
-	f.StringVar(&caFile, "ca", "", "file of the certificates to trust; absent trusts the system's")
-	f.IntVar(&limits.MaxInFlight, "max-in-flight", 0, "requests at once per node")
-	f.StringVar(&limits.Compression, "compression", "", "none or zstd")
+	flags.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := g.safeForSecrets(); err != nil { // before a password is asked for
-			return err
-		}
-		c, err := g.connect(cmd)
+		c, password, err := flags.connect(g, cmd)
 		if err != nil {
 			return err
 		}
-		req.Name = args[0]
-		if caFile != "" {
-			if req.CAPEM, err = readCA(caFile); err != nil {
+		req := wire.CreateRemote{Name: args[0], URL: flags.url, Username: flags.username, Password: password}
+		if flags.caFile != "" {
+			if req.CAPEM, err = readCA(flags.caFile); err != nil {
 				return err
 			}
 		}
+		limits := wire.Limits{
+			MaxInFlight: flags.inFlight, Compression: flags.compression, RequestTimeoutMS: flags.request.Milliseconds(),
+			IdleConnTimeoutMS: flags.idle.Milliseconds(), ConnMaxAgeMS: flags.age.Milliseconds(), CheckIntervalMS: flags.gap.Milliseconds(),
+		}
 		if limits != (wire.Limits{}) {
 			req.Limits = &limits
-		}
-		if req.Password, err = g.line(cmd, "the remote's password"); err != nil {
-			return err
 		}
 		r, err := c.Remotes().Create(cmd.Context(), req)
 		if err != nil {
@@ -77,6 +69,9 @@ func remoteList(g *Global) *cobra.Command {
 		l, err := c.Remotes().List(cmd.Context(), !*noNodes)
 		if err != nil {
 			return err
+		}
+		if len(l.NotAnswering) > 0 {
+			cmd.PrintErrln("warning: these nodes did not answer:", strings.Join(l.NotAnswering, ", "))
 		}
 		return printJSON(cmd, l)
 	})

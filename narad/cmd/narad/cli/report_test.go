@@ -37,7 +37,7 @@ func whole() pages {
 		"/v1/cluster/moves":   `{"moves":[{"topic":"orders","partition":2,"from":"n1","to":"n2"}]}`,
 		"/v1/topics": `{"topics":[{"name":"orders","role":"parent","owner":"HIDDEN"},{"name":"copy","role":"child","parent":"orders",
 			"remote":{"name":"dr","pause_reason":"HIDDEN","created_by":"HIDDEN"}}]}`,
-		"/v1/topics/orders": `{"schema":{"const":"HIDDEN"},"partition_stats":[{"index":0,"size_bytes":7,"status":"ok"},
+		"/v1/topics/orders": `{"schema":{"const":"HIDDEN"},"partition_stats":[{"index":0,"size_bytes":7,"oldest_offset":1,"high_watermark":4,"owner_node":"n1","status":"ok"},
 			{"index":1,"status":"owner_unavailable","owner_node":"n2","owner_liveness":"dead"}]}`,
 		"/v1/topics/copy":            `{}`,
 		"/v1/topics/orders/children": `{"children":[{"name":"copy","remote":"dr","state":"rejected_record","lag_messages":5,"blocked_at":{"partition":1,"offset":9,"state":"rejected_record"}}]}`,
@@ -58,12 +58,11 @@ func TestReport(t *testing.T) {
 			"ready":  "ready disk slow",
 			"n1":     "n1  alive   leader",
 			"orders": "orders  2          n1    n2  -",
-			"copy":   "copy    child   orders  0",
 			"dr":     "dr      n1    ready  none",
 		} {
 			require.Contains(t, text, want, name)
 		}
-		require.Contains(t, text, "1 (n2 dead)")
+		require.Regexp(t, `^Report .*\n\n== topics\n.*\norders +2 +3 +7 +n1,n2 +parent +- +\[1 of 2 partitions unavailable\] 1 \(n2 dead\)\ncopy .* child +orders`, text)
 		require.Contains(t, text, "1:9 rejected_record")
 		require.Contains(t, text, "== metrics\nnarad_raft_has_leader 1\n")
 
@@ -93,7 +92,7 @@ func TestAReportWithoutSomeParts(t *testing.T) {
 		require.Contains(t, text, "== members\nnot read: narad answered 403: admin only\n")
 		require.Contains(t, text, "links of orders not read: narad answered 403: admin only\n")
 		require.Regexp(t, `== moves\nnot read: .*deadline exceeded\n`, text)
-		require.Regexp(t, `copy +child .*not read: .*deadline exceeded\n`, text)
+		require.Regexp(t, `copy .* child .*not read: .*deadline exceeded\n`, text)
 		require.Contains(t, text, "1 (n2 dead)")
 		text, err = runWith(t.Context(), pages{}, nil, "", "report")
 		require.NoError(t, err)

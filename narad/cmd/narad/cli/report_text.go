@@ -22,10 +22,10 @@ func (r *report) print(cmd *cobra.Command) error {
 		name string
 		show func() error
 	}{
+		{"topics", func() error { return r.showTopics(cmd) }},
 		{"readiness", func() error { return line(r.Readiness.Status, r.Readiness.Degraded) }},
 		{"members", func() error { return showMembers(cmd, r.Members) }},
 		{"moves", func() error { return showMoves(cmd, r.Moves) }},
-		{"topics", func() error { return r.showTopics(cmd) }},
 		{"links", func() error { return r.showLinks(cmd) }},
 		{"remotes", func() error { return r.showRemotes(cmd) }},
 		{"metrics", func() error { return line(strings.Join(r.Metrics, "\n")) }},
@@ -46,20 +46,25 @@ func (r *report) print(cmd *cobra.Command) error {
 }
 
 func (r *report) showTopics(cmd *cobra.Command) error {
-	return table(cmd, "NAME\tROLE\tPARENT\tPARTITIONS\tBYTES\tAWAY", func(add func(...any)) {
+	return table(cmd, "NAME\tPARTITIONS\tMESSAGES\tBYTES\tNODES\tROLE\tPARENT\tAWAY", func(add func(...any)) {
 		for _, t := range r.Topics {
-			var size int64
-			var away []string
+			var size, messages int64
+			var away, owners []string
 			for _, p := range t.Partitions {
-				size += p.SizeBytes
+				size, messages = size+p.SizeBytes, messages+p.HighWatermark-p.OldestOffset
+				owners = append(owners, cmp.Or(p.OwnerNode, "-"))
 				if p.Status != "ok" {
 					away = append(away, fmt.Sprintf("%d (%s %s)", p.Index, p.OwnerNode, p.OwnerLiveness))
 				}
 			}
+			slices.Sort(owners)
+			note := "-"
 			if t.NotRead != "" {
-				away = []string{"not read: " + t.NotRead}
+				note = "not read: " + t.NotRead
+			} else if len(away) > 0 {
+				note = fmt.Sprintf("[%d of %d partitions unavailable] %s", len(away), len(t.Partitions), strings.Join(away, ", "))
 			}
-			add(t.Name, t.Role, cmp.Or(t.Parent, "-"), len(t.Partitions), size, cmp.Or(strings.Join(away, ", "), "-"))
+			add(t.Name, len(t.Partitions), messages, size, cmp.Or(strings.Join(slices.Compact(owners), ","), "-"), t.Role, cmp.Or(t.Parent, "-"), note)
 		}
 	})
 }

@@ -63,10 +63,7 @@ func (t *tally) fail(ctx context.Context, err error) error {
 	if errors.As(err, &refused) {
 		pause = max(pause, refused.RetryAfter)
 	}
-	select {
-	case <-time.After(pause):
-	case <-ctx.Done():
-	}
+	_ = sleep(ctx, pause) // the caller sees the end too
 	_, final := askAgain(err)
 	return final
 }
@@ -104,6 +101,6 @@ func (t *tally) row(name string, began time.Time) []any {
 	short := func(d time.Duration) time.Duration { return d.Round(10 * time.Microsecond) }
 	return []any{
 		name, t.records, fmt.Sprintf("%.0f", float64(t.records)/seconds), fmt.Sprintf("%.1f", float64(t.bytes)/1e6/seconds),
-		short(t.within(0.5)), short(t.within(0.99)), short(t.slowest), t.failed, last,
+		short(t.within(0.5)), short(t.within(0.95)), short(t.within(0.99)), short(t.slowest), t.failed, last,
 	}
 }

@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"errors"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,12 +26,13 @@ func topicAdd(g *Global) *cobra.Command {
 	f := cmd.Flags()
 	f.IntVar(&req.Partitions, "partitions", 0, "number of partitions; 0 is the server's default")
 	f.DurationVar(&retention, "retention", 0, "how long records are kept, 0s forever; absent is the server's default")
-	f.DurationVar(&visibility, "visibility-timeout", 0, "how long a lease lasts; 0 is the server's default")
+	f.DurationVar(&visibility, "visibility", 0, "how long a lease lasts; 0 is the server's default")
 	f.IntVar(&req.MaxInFlightPerPartition, "max-in-flight", 0, "leases per partition; 0 is the server's default")
 	f.IntVar(&req.MaxAckedAheadPerPartition, "max-acked-ahead", 0, "acks ahead of the frontier; 0 is the server's default")
 	f.StringVar(&req.Parent, "parent", "", "make it a child of this topic")
 	f.DurationVar(&delay, "delay", 0, "delay of the child")
-	schema := f.String("schema", "", "file with the JSON Schema of its records, - for standard input")
+	schema := f.String("schema", "", "JSON Schema of its records: "+schemaForms)
+	alias(f, "visibility", "visibility-timeout")
 	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 		req.Name = args[0]
 		if f.Changed("retention") {
@@ -36,7 +40,7 @@ func topicAdd(g *Global) *cobra.Command {
 		}
 		req.VisibilityTimeoutMS, req.FanoutDelayMS = visibility.Milliseconds(), delay.Milliseconds()
 		if *schema != "" {
-			body, err := readSchema(cmd, *schema)
+			body, err := g.readSchema(cmd, *schema)
 			if err != nil {
 				return err
 			}
@@ -57,8 +61,10 @@ func ms(d time.Duration) *int64 {
 }
 
 func topicList(g *Global) *cobra.Command {
-	return &cobra.Command{Use: "ls", Short: "List topics", Args: cobra.NoArgs, RunE: g.run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
-		var topics []wire.Topic
+	cmd := &cobra.Command{Use: "ls", Short: "List topics", Args: cobra.NoArgs}
+	asJSON := cmd.Flags().Bool("json", false, "print the list as the API has it, all pages in one")
+	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
+		topics := []wire.Topic{}
 		for token, more := "", true; more; more = token != "" {
 			page, err := c.Topics(cmd.Context(), 0, token)
 			if err != nil {
@@ -66,16 +72,27 @@ func topicList(g *Global) *cobra.Command {
 			}
 			topics, token = append(topics, page.Topics...), page.NextPageToken
 		}
-		return table(cmd, "NAME\tPARTITIONS\tROLE\tPARENT\tREMOTE", func(add func(...any)) {
+		if *asJSON {
+			return printJSON(cmd, wire.TopicPage{Topics: topics})
+		}
+		return table(cmd, "NAME\tPARTITIONS\tRETENTION\tROLE\tPARENT\tREMOTE", func(add func(...any)) {
 			for _, t := range topics {
 				remote := ""
 				if t.Remote != nil {
 					remote = t.Remote.Name
 				}
-				add(t.Name, t.Partitions, t.Role, t.Parent, remote)
+				add(t.Name, t.Partitions, keptFor(t.RetentionMS), t.Role, t.Parent, remote)
 			}
 		})
-	})}
+	})
+	return cmd
+}
+
+func keptFor(retentionMS int64) string {
+	if retentionMS == 0 {
+		return "forever"
+	}
+	return strings.Replace((time.Duration(retentionMS) * time.Millisecond).String(), "h0m0s", "h", 1)
 }
 
 func topicInfo(g *Global) *cobra.Command {
@@ -97,9 +114,14 @@ func topicEdit(g *Global) *cobra.Command {
 	f.IntVar(&partitions, "partitions", 0, "number of partitions, which only grows")
 	f.IntVar(&inFlight, "max-in-flight", 0, "leases per partition")
 	f.IntVar(&ahead, "max-acked-ahead", 0, "acks ahead of the frontier")
-	schema := f.String("schema", "", "file with the next JSON Schema of its records, - for standard input")
+	schema := f.String("schema", "", "next JSON Schema of its records: "+schemaForms)
+	f.Duration("visibility", 0, "refused: it is fixed at creation")
+	alias(f, "visibility", "visibility-timeout")
 	base := f.Int("schema-base-version", -1, "version that the schema was made from, 0 for none; absent is the present one")
 	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
+		if f.Changed("visibility") {
+			return errors.New("the visibility timeout is fixed at creation; a consumer that needs longer extends its lease")
+		}
 		var req wire.AlterTopic
 		if f.Changed("retention") {
 			req.RetentionMS = ms(retention)
@@ -117,7 +139,7 @@ func topicEdit(g *Global) *cobra.Command {
 			}
 		}
 		if *schema != "" {
-			if err := editSchema(cmd, c, args[0], *schema, *base, &req); err != nil {
+			if err := g.editSchema(cmd, c, args[0], *schema, *base, &req); err != nil {
 				return err
 			}
 		}
@@ -132,8 +154,11 @@ func topicEdit(g *Global) *cobra.Command {
 
 func topicRemove(g *Global) *cobra.Command {
 	cmd := &cobra.Command{Use: "rm NAME", Short: "Delete a topic and its records", Args: cobra.ExactArgs(1)}
-	force := cmd.Flags().Bool("force", false, "also with records that remote children have not sent")
+	force := cmd.Flags().BoolP("force", "f", false, "do not ask on a terminal, and also abandon records that remote children have not sent")
 	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
+		if !*force && !g.confirmed(cmd, fmt.Sprintf("Delete topic %q and its records?", args[0])) {
+			return errors.New("nothing was deleted")
+		}
 		return c.DeleteTopic(cmd.Context(), args[0], *force)
 	})
 	return cmd
@@ -153,6 +178,9 @@ func topicAttach(g *Global) *cobra.Command {
 	f.IntVar(&req.Lanes, "lanes", 0, "1 to 8")
 	f.BoolVar(&req.DryRun, "dry-run", false, "only check")
 	cmd.RunE = g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
+		if req.Remote == "" && (req.RemoteTopic != "" || req.From != "" || req.Lanes != 0 || req.DryRun) {
+			return errors.New("--remote-topic, --from, --lanes and --dry-run need --remote")
+		}
 		req.Child, req.DelayMS = args[1], delay.Milliseconds()
 		var out any
 		var err error

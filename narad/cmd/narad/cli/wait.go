@@ -67,7 +67,7 @@ func topicWait(g *Global) *cobra.Command {
 			return errors.New("--interval must be above 0")
 		}
 		w.parent, w.child = args[0], args[1]
-		return w.run(cmd.Context(), c)
+		return w.run(cmd, c)
 	})
 	return cmd
 }
@@ -75,8 +75,8 @@ func topicWait(g *Global) *cobra.Command {
 // passing are the states that end by themselves.
 var passing = []wire.LinkState{wire.Running, wire.UnknownState, wire.TargetThrottled, wire.TargetUnavailable}
 
-func (w *waiting) run(ctx context.Context, c *client.Client) error {
-	ctx, cancel := context.WithTimeout(ctx, w.timeout)
+func (w *waiting) run(cmd *cobra.Command, c *client.Client) error {
+	ctx, cancel := context.WithTimeout(cmd.Context(), w.timeout)
 	defer cancel()
 	last := "no answer came"
 	var since time.Time // of the state that is waited for; zero while it does not hold
@@ -96,21 +96,27 @@ func (w *waiting) run(ctx context.Context, c *client.Client) error {
 			fallthrough
 		default:
 			if time.Since(since) >= w.stable {
-				return nil
+				_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: reached (%s)\n", w.child, says)
+				return err
 			}
 		}
 		pause := w.interval
 		if reached {
 			pause = min(pause, w.stable-time.Since(since))
 		}
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return &ExitError{exitTimedOut, fmt.Errorf("not reached in time: %s", last)}
+		if sleep(ctx, pause) != nil {
+			return &ExitError{exitTimedOut, fmt.Errorf("%s: timed out (%s)", w.child, last)}
 		}
 	}
+}
+
+// sleep returns after a time, or with an error once ctx has ended.
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
 }
 
 // askAgain turns what may pass, no answer among it, into words, and leaves a refusal of the request itself an error.
@@ -134,7 +140,7 @@ func (w *waiting) look(ctx context.Context, c *client.Client) (reached bool, say
 		return false, "", fmt.Errorf("%s has no child %s", w.parent, w.child)
 	}
 	e := l.Children[i]
-	says = fmt.Sprintf("%d records are not at the child", e.LagMessages)
+	says = fmt.Sprintf("lag %d", e.LagMessages)
 	if !e.LagComplete {
 		says += " as far as its cursors have reported"
 	}
@@ -145,8 +151,13 @@ func (w *waiting) look(ctx context.Context, c *client.Client) (reached bool, say
 		return e.LagComplete && e.LagMessages == 0, says, nil
 	}
 	if !slices.Contains(passing, e.State) {
-		return false, "", &ExitError{exitStalled, fmt.Errorf("the link is %s", e.State)}
+		stalled := fmt.Errorf("%s: stalled: state %s", w.child, e.State)
+		if b := e.BlockedAt; b != nil {
+			stalled = fmt.Errorf("%w, blocked at partition %d offset %d", stalled, b.Partition, b.Offset)
+		}
+		return false, "", &ExitError{exitStalled, stalled}
 	}
+	says += ", state " + string(e.State)
 	if w.drained {
 		return e.SourceDrained, says, nil
 	}
