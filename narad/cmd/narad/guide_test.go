@@ -32,10 +32,10 @@ func section(t *testing.T, name, heading string) string {
 	return text
 }
 
-// guide is what an operator reads; `make guide` runs the commands of its first two pages.
+// guide is what an operator reads; `make guide` runs the commands of its shell blocks.
 func guide(t *testing.T) string {
 	t.Helper()
-	return page(t, "operate.md") + page(t, "links.md") + page(t, "settings.md") + page(t, "metrics.md") + page(t, "api.md")
+	return page(t, "operate.md") + page(t, "cli.md") + page(t, "links.md") + page(t, "settings.md") + page(t, "metrics.md") + page(t, "api.md")
 }
 
 // Every state of a link has its row, the worst first.
@@ -77,7 +77,7 @@ func TestTheGuideNamesCommandsThatExist(t *testing.T) {
 	for _, c := range root.Commands() {
 		tops = append(tops, c.Name())
 	}
-	named := regexp.MustCompile("(?:narad|there|`) ?((?:"+strings.Join(tops, "|")+") [^`<>|;&\\n#]*)").FindAllStringSubmatch(guide(t), -1)
+	named := regexp.MustCompile("(?:narad|--ctx west|`) ?((?:"+strings.Join(tops, "|")+") [^`<>|;&\\n#]*)").FindAllStringSubmatch(guide(t), -1)
 	require.Greater(t, len(named), 30)
 	for _, m := range named {
 		words := strings.Fields(m[1])
