@@ -196,14 +196,14 @@ func (s *step) skip(ctx context.Context) {
 	})
 }
 
-// setSchema gives a topic the next version of its schema.
+// setSchema gives a topic the next version of its schema: by force, unless the step is there to see it refused.
 func (s *step) setSchema(ctx context.Context, n cluster.Node, topic string) {
 	now, err := n.Client().Schemas(ctx, topic)
 	if err != nil {
 		s.fail("the schema of %s: %v", topic, err)
 		return
 	}
-	change := wire.AlterTopic{Schema: schemaBody(s.Schema), SchemaBaseVersion: &now.Version}
+	change := wire.AlterTopic{Schema: schemaBody(s.Schema), SchemaBaseVersion: &now.Version, Force: s.Expect != http.StatusBadRequest}
 	s.send(ctx, n, request{
 		action: "topic.schema", target: topic,
 		do: func(ctx context.Context, c *client.Client) error { return errOf(c.AlterTopic(ctx, topic, change)) },

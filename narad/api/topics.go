@@ -101,8 +101,12 @@ func alterTopic(c *call, t *access.Topic) (answer, error) {
 	if t.Remote != "" {
 		return answer{}, wire.Refuse(wire.Conflict, "a remote child has no settings of its own; change the topic on its remote")
 	}
-	var req wire.AlterTopic
-	if err := c.decode(maxBody, wire.TooLarge, &req); err != nil {
+	force, err := readForce(c)
+	if err != nil {
+		return answer{}, err
+	}
+	req := wire.AlterTopic{Force: force}
+	if err = c.decode(maxBody, wire.TooLarge, &req); err != nil {
 		return answer{}, err
 	}
 	settings := req.RetentionMS != nil || req.MaxInFlightPerPartition != nil || req.MaxAckedAheadPerPartition != nil ||

@@ -59,7 +59,7 @@ func (c *topics) Topics(ctx context.Context, limit int, token string) (wire.Topi
 // AlterTopic changes a topic.
 func (c *topics) AlterTopic(ctx context.Context, name string, req wire.AlterTopic) (wire.TopicDetail, error) {
 	var d wire.TopicDetail
-	_, err := c.do(ctx, request{method: http.MethodPatch, path: v1("topics", name), json: req, want: ok, into: &d})
+	_, err := c.do(ctx, request{method: http.MethodPatch, path: v1("topics", name), query: flag("force", req.Force), json: req, want: ok, into: &d})
 	return d, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"narad.example/narad/meta"
+	"narad.example/narad/schema"
 	"narad.example/narad/wire"
 )
 
@@ -20,23 +21,58 @@ func (t *Topics) created(ctx context.Context, e meta.CreateTopic, raw json.RawMe
 	return meta.PutSchema{Create: &e, Schema: meta.Schema{Body: doc.Raw, Sum: doc.Sum}}, nil
 }
 
-// altered is the entry of a change, with its schema when it has one; nil when the schema is all of it and the topic has it already.
 func (t *Topics) altered(ctx context.Context, old *meta.Topic, e meta.AlterTopic, r wire.AlterTopic) (meta.Entry, error) {
+	return nil, t.alter(ctx, *old, e, r)
+}
+
+// alter stores a change, with its schema when it has one. A schema is put on the version that it was compared with; if the topic has a later
+// one by then, it is compared with that.
+func (t *Topics) alter(ctx context.Context, old meta.Topic, e meta.AlterTopic, r wire.AlterTopic) error {
 	if r.Schema == nil {
-		return e, nil
+		_, err := t.o.Meta.Propose(ctx, e)
+		return err
 	}
 	doc, err := t.o.Schema(ctx, r.Schema)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	for {
+		refusal := t.putSchema(ctx, &old, e, doc, r)
+		if wire.KindOf(refusal) != wire.Conflict || old.Parent != "" {
+			return refusal
+		}
+		// A change of nothing returns once this node has all that came before it.
+		if _, err = t.o.Meta.Propose(ctx, meta.AlterTopic{Name: old.Name, ID: old.ID}); err != nil {
+			return err
+		}
+		now, _ := t.o.Meta.Topic(old.Name)
+		if now.ID != old.ID || len(now.Schemas) == len(old.Schemas) {
+			return refusal
+		}
+		old = now
+	}
+}
+
+// putSchema makes doc the version after old's. The schema that the topic has already makes no version whatever its base, so that a
+// request may be repeated.
+func (t *Topics) putSchema(ctx context.Context, old *meta.Topic, e meta.AlterTopic, doc schema.Document, r wire.AlterTopic) (err error) {
 	now, version := old.Schema()
-	switch same := version > 0 && now.Sum == doc.Sum && old.Parent == ""; {
-	case same && changes(&e):
-		return e, nil
-	case same:
-		return nil, nil //nolint:nilnil // nothing to store is no error
+	switch {
+	case old.Parent != "": // the state refuses it
+	case now.Sum == doc.Sum || !r.Force && schema.Same(now.Body, doc.Raw):
+		if changes(&e) {
+			_, err = t.o.Meta.Propose(ctx, e)
+		}
+		return err
+	case r.SchemaBaseVersion != nil && *r.SchemaBaseVersion != version:
+		return meta.WrongBase(version)
+	case version > 0 && !r.Force:
+		if err = doc.Follows(ctx, now.Body); err != nil {
+			return err
+		}
 	}
-	return meta.PutSchema{Alter: &e, Base: *r.SchemaBaseVersion, Schema: meta.Schema{Body: doc.Raw, Sum: doc.Sum}}, nil
+	_, err = t.o.Meta.Propose(ctx, meta.PutSchema{Alter: &e, Base: version, Schema: meta.Schema{Body: doc.Raw, Sum: doc.Sum}})
+	return err
 }
 
 // Schemas is the history of a topic's schema, the newest version last.

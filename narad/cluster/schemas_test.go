@@ -37,19 +37,17 @@ func TestSchemasOfATopic(t *testing.T) {
 		d.refused(wire.Invalid, err)
 		d.refused(wire.Invalid, errorOf(d.Create(t.Context(), "ann", wire.CreateTopic{Name: "bad", Schema: json.RawMessage(bad)})))
 	}
-	_, err = alter("t", `true`, nil)
-	d.refused(wire.Invalid, err)
-	require.Contains(t, err.Error(), "schema_base_version")
+	d.refused(wire.Invalid, errorOf(alter("t", `{"type":"array"}`, nil)))
 	before := d.meta.Applied()
-	got, err = alter("t", `{"type": "object"}`, new(0))
+	got, err = alter("t", `{"type": "object", "title": "an order"}`, new(0))
 	require.NoError(t, err)
 	require.Equal(t, 1, got.SchemaVersion)
 	require.Equal(t, before, d.meta.Applied(), "nothing is stored")
 	for _, base := range []int{0, 2, -1} {
-		_, err = alter("t", `true`, &base)
+		_, err = alter("t", `{"type":"array"}`, &base)
 		d.refused(wire.Conflict, err)
 	}
-	got, err = alter("t", `true`, new(1))
+	got, err = alter("t", `true`, nil)
 	require.NoError(t, err)
 	require.Equal(t, 2, got.SchemaVersion)
 	_, err = d.Alter(t.Context(), "t", wire.AlterTopic{Schema: json.RawMessage(`true`), SchemaBaseVersion: new(2), Partitions: new(5)})
@@ -86,7 +84,7 @@ func TestSchemasOfChildren(t *testing.T) {
 	d.refused(wire.Conflict, err)
 	require.Contains(t, err.Error(), "schema differs")
 	d.link("p", "far")
-	require.NoError(t, errorOf(d.Alter(t.Context(), "p", wire.AlterTopic{Schema: two, SchemaBaseVersion: new(1)})))
+	require.NoError(t, errorOf(d.Alter(t.Context(), "p", wire.AlterTopic{Schema: two, Force: true})))
 	for _, child := range []string{"same", "none", "made", "made3"} {
 		got, gerr := d.Get(t.Context(), child, nil)
 		require.NoError(t, gerr)
@@ -111,4 +109,34 @@ func TestNoSlotForASchema(t *testing.T) {
 	_, err = d.Alter(t.Context(), "t", wire.AlterTopic{Schema: json.RawMessage(`true`), SchemaBaseVersion: new(0)})
 	require.Equal(t, busy, err)
 	require.Equal(t, before, d.meta.Applied())
+}
+
+// A schema that another one overtakes is compared with that one, unless it names its base.
+//
+// covers: schemas-hold
+func TestASchemaThatIsOvertaken(t *testing.T) {
+	for _, c := range []struct {
+		schema string
+		base   *int
+		says   string
+	}{
+		{`{"maximum":9}`, nil, ""}, {`{"maximum":9}`, new(2), ""}, {`{"maximum":9}`, new(1), "topic changed since it was read"},
+		{`{"maximum":3}`, nil, "incompatible"}, {`{"maximum":3}`, new(2), "incompatible"},
+	} {
+		d := newDesk(t)
+		d.create(wire.CreateTopic{Name: "t", Schema: json.RawMessage(`{"maximum":1}`)})
+		parse := d.o.Schema
+		d.o.Schema = func(ctx context.Context, raw []byte) (schema.Document, error) {
+			d.o.Schema = parse
+			require.NoError(t, errorOf(d.Alter(ctx, "t", wire.AlterTopic{Schema: json.RawMessage(`{"maximum":5}`)})))
+			return parse(ctx, raw)
+		}
+		got, err := d.Alter(t.Context(), "t", wire.AlterTopic{Schema: json.RawMessage(c.schema), SchemaBaseVersion: c.base})
+		if c.says != "" {
+			require.ErrorContains(t, err, c.says)
+			continue
+		}
+		require.NoError(t, err)
+		require.Equal(t, 3, got.SchemaVersion)
+	}
 }

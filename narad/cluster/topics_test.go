@@ -162,7 +162,7 @@ func TestAlter(t *testing.T) {
 	for _, bad := range []wire.AlterTopic{
 		{}, {Partitions: new(4)}, {Partitions: new(3)}, {Partitions: new(109)}, {RetentionMS: new(int64(5))},
 		{MaxInFlightPerPartition: new(0)}, {MaxAckedAheadPerPartition: new(-1)}, {SchemaBaseVersion: new(0)},
-		{Schema: json.RawMessage(`true`)}, {Schema: json.RawMessage(`null`)},
+		{Schema: json.RawMessage(`null`)},
 	} {
 		d.refused(wire.Invalid, errorOf(d.Alter(t.Context(), "t", bad)))
 	}

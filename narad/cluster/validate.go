@@ -116,8 +116,6 @@ func (d Defaults) alteration(t *meta.Topic, r wire.AlterTopic) (meta.AlterTopic,
 	switch {
 	case r.Schema == nil && r.SchemaBaseVersion != nil:
 		return e, invalid("schema_base_version needs a schema")
-	case r.Schema != nil && r.SchemaBaseVersion == nil:
-		return e, invalid("a schema needs schema_base_version, the version that it was made from; 0 is none")
 	case r.Schema == nil && !changes(&e):
 		return e, invalid("nothing to change")
 	case e.MaxInFlight != nil && *e.MaxInFlight < 1:

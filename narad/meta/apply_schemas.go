@@ -25,7 +25,7 @@ func putSchema(t tx, e PutSchema) *wire.Problem {
 	case version > 0 && now.Sum == e.Schema.Sum:
 		return nil
 	case version != e.Base:
-		return wire.Refuse(wire.Conflict, "topic changed since it was read: its schema is at version %d, not at schema_base_version", version)
+		return WrongBase(version)
 	case version >= MaxSchemas:
 		return wire.Refuse(wire.Conflict, "a topic has at most %d versions of its schema", MaxSchemas)
 	}
@@ -37,6 +37,11 @@ func putSchema(t tx, e PutSchema) *wire.Problem {
 		}
 	}
 	return nil
+}
+
+// WrongBase is the refusal of a schema that was made from another version than the one that its topic has.
+func WrongBase(version int) *wire.Problem {
+	return wire.Refuse(wire.Conflict, "topic changed since it was read: its schema is at version %d, not at schema_base_version", version)
 }
 
 func createWithSchema(t tx, e PutSchema) *wire.Problem {

@@ -55,7 +55,7 @@ type Store struct {
 	stopped   sync.WaitGroup // the goroutine of follow
 	proposed  sync.WaitGroup // proposals in Raft
 	spreading atomic.Int64   // writes since spread began, 0 while it rests
-	turn      chan struct{}  // holds an element while the configuration is being changed
+	turn      chan struct{}  // holds an element while the configuration is being changed, or schemas are
 
 	mu       sync.Mutex // guards what follows
 	refusing bool       // no proposal enters Raft any more

@@ -63,7 +63,9 @@ func TestATopicWithASchema(t *testing.T) {
 		require.NoError(t, c.ProduceBatch(t.Context(), "orders", "", batch(`{"id":1}`, `{"id":2,"more":[]}`)))
 		b.eventually("the copy has both", func() bool { return m.count("copy") == 2 })
 
-		d, err := m.schema("orders", `{"type":"array"}`, 1)
+		_, err = m.schema("orders", strings.Replace(orderSchema, "integer", "string", 1), 1)
+		declined(t, err, 400, `incompatible with the current version: at "/properties/id"`)
+		d, err := c.AlterTopic(t.Context(), "orders", wire.AlterTopic{Schema: json.RawMessage(`{"type":"array"}`), Force: true})
 		require.NoError(t, err)
 		require.Equal(t, 2, d.SchemaVersion)
 		_, err = m.schema("orders", `true`, 1)
@@ -72,6 +74,10 @@ func TestATopicWithASchema(t *testing.T) {
 		declined(t, err, 409, "a child has its parent's schema")
 		_, err = m.schema("orders", `{"$ref":"file:///etc/passwd"}`, 2)
 		declined(t, err, 400, "refers to another document")
+		_, err = c.CreateTopic(t.Context(), wire.CreateTopic{Name: "younger", Schema: d.Schema})
+		require.NoError(t, err)
+		_, err = c.AttachChild(t.Context(), "orders", wire.AttachChild{Child: "younger"})
+		declined(t, err, 409, "schema history differs")
 		for range 2 {
 			bad("orders", `{"id":1}`, "(version 2)")
 			bad("copy", `{"id":1}`, "(version 2)")
@@ -93,7 +99,7 @@ func TestATopicWithASchema(t *testing.T) {
 				events = append(events, fmt.Sprint(line["target"], " ", line["outcome"]))
 			}
 		}
-		require.Equal(t, []string{"orders ok", "orders rejected", "copy rejected", "orders rejected"}, events)
+		require.Equal(t, []string{"orders rejected", "orders ok", "orders rejected", "copy rejected", "orders rejected"}, events)
 	})
 }
 

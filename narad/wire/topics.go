@@ -25,6 +25,7 @@ type AlterTopic struct {
 	Partitions                *int            `json:"partitions,omitempty"`
 	Schema                    json.RawMessage `json:"schema,omitempty"`
 	SchemaBaseVersion         *int            `json:"schema_base_version,omitempty"`
+	Force                     bool            `json:"-"` // in the query: the schema need not take what the current one takes
 }
 
 // Topic roles.

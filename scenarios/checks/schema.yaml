@@ -2,6 +2,7 @@
 # The topic has a JSON Schema on both sides: what it does not take is refused at the source, alone. Another target whose schema differs cannot be attached, and
 # then can. The running link's target comes to take less than the parent: the first record that it refuses holds its lane, and no record is passed over or
 # lost, until the target takes it again. The parent comes to take less as well, and the link goes on with what was stored before.
+# A schema that takes less is refused unless it is forced.
 # What breaks it: a payload that is stored unchecked, a batch produce that checks no schema, an attach that compares none, a refused record that is dropped.
 name: the schema of a topic changes
 covers: [schemas-hold, topics-match, answer-400-of-a-record, listing-agrees-with-answers, scripted-targets, no-gap, order-is-judged, hours-in-seconds]
@@ -12,6 +13,7 @@ links:
 load: [{topic: orders, rate: 100/s, for: 60s, keys: 50, payload: {json: 100%, size: 200B..1KiB}}]
 steps:
   - {at: 6s, action: test, link: orders-to-b, shows: {result: pass, class: none}}
+  - {at: 7s, action: target_schema, link: late, schema: {type: object}, expect: 400}
   - {at: 8s, action: target_schema, link: late, schema: {type: object}}
   - {at: 12s, action: attach, link: late, expect: 409, says: schema}
   - {at: 14s, action: target_schema, link: orders-to-b, schema: {type: object}}
