@@ -55,10 +55,11 @@ var arrows = map[string][]string{
 	"narad/access":          {"narad/meta", "narad/vfs"},
 	"narad/api":             {"narad/access", "narad/audit"},
 	"narad/client":          {},
+	"narad/compare":         {"narad/client"},
 	"narad/ask":             {"narad/meta", "narad/peer", "narad/cluster", "narad/partition", "narad/queue", "narad/ingress", "narad/fanout", "narad/move", "narad/remote/link"},
 	"narad/node":            {"narad/*"},
 	"narad/cmd/narad":       {"narad/release", "narad/node", "narad/config", "narad/vfs", "narad/cmd/narad/cli"},
-	"narad/cmd/narad/cli":   {"narad/client", "narad/textfile", "narad/vfs"},
+	"narad/cmd/narad/cli":   {"narad/client", "narad/compare", "narad/textfile", "narad/vfs"},
 
 	"scenarios":               {"fakes", "faults", "harness/cluster", "narad/config", "narad/metrics", "narad/textfile", "narad/wire"}, // their tables of answers and faults are those of the language
 	"harness/ledger":          {"narad/vfs", "narad/wire"},

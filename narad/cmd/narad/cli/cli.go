@@ -70,7 +70,7 @@ func (g *Global) Flags(f *pflag.FlagSet, getenv func(string) string) {
 func Commands(g *Global) []*cobra.Command {
 	return []*cobra.Command{
 		topicCommand(g), pubCommand(g), subCommand(g), replayCommand(g), benchCommand(g), userCommand(g), remoteCommand(g), clusterCommand(g),
-		contextCommand(g),
+		contextCommand(g), compareCommand(g),
 	}
 }
 
