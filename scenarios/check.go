@@ -13,6 +13,7 @@ import (
 // cannot be relaxed.
 var Judges = []string{
 	"no gap", "order per key", "bytes equal", "duplicates explained", "every state cleared", "audit trail", "no secret anywhere", "drained",
+	"lag is true", "at rest",
 }
 
 // checker follows the decoder: what the types cannot say. Each method adds problems and none stops at the first. Those of faults and of steps
@@ -59,6 +60,7 @@ func check(d *decoder, s *Scenario) {
 	for i := range s.Consumers {
 		c.consumers(i)
 	}
+	c.churn()
 	(&faultChecker{c, map[string]bool{}}).faults()
 	(&stepChecker{c}).steps()
 	c.expect()

@@ -3,7 +3,6 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"narad.example/faults"
@@ -83,16 +82,6 @@ func fill(s *Scenario) {
 		st.Expect = cmp.Or(st.Expect, a.success)
 		if st.Remote == "" && a.remote {
 			st.Remote = DefaultRemote
-		}
-	}
-}
-
-// fillConsumers gives each linked topic of a plain scenario consumers, but where a link begins with what they have not acked.
-func fillConsumers(s *Scenario) {
-	s.Consumers = []Consumers{}
-	for _, l := range s.Links {
-		if s.Cell == nil && l.From != "unconsumed" && !slices.ContainsFunc(s.Consumers, func(c Consumers) bool { return c.Topic == l.Parent }) {
-			s.Consumers = append(s.Consumers, Consumers{Topic: l.Parent})
 		}
 	}
 }

@@ -14,6 +14,7 @@ type Scenario struct {
 	Load     []Traffic         `yaml:"load"`
 
 	Consumers []Consumers `yaml:"consumers"` // of each linked topic when a file without a matrix says nothing; an empty list is none
+	Churn     *Churn      `yaml:"churn,omitempty"`
 
 	Faults []Fault           `yaml:"faults,omitempty"`
 	Steps  []Step            `yaml:"steps,omitempty"`

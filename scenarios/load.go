@@ -35,6 +35,7 @@ func Parse(path string, data []byte) (*Scenario, error) {
 		return nil, d.problems
 	}
 	d.value(file.Docs[0].Body, "", "", reflect.ValueOf(s).Elem())
+	plain := s.Consumers == nil && s.Cell == nil
 	fill(s)
 	check(d, s)
 	if s.Matrix != nil {
@@ -42,6 +43,9 @@ func Parse(path string, data []byte) (*Scenario, error) {
 	}
 	if len(d.problems) > 0 {
 		return nil, d.problems.sorted()
+	}
+	if plain {
+		enrich(s)
 	}
 	s.remember(d.places, repeat(s))
 	return s, nil

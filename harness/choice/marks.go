@@ -74,6 +74,8 @@ var judged = map[string]func(*scenarios.Scenario) bool{
 	invariant.NameSettled:    consumes,
 	invariant.NameAcked:      consumes,
 	invariant.NameEmptied:    consumes,
+	invariant.NameFlowing:    consumes,
+	invariant.NameChurn:      func(s *scenarios.Scenario) bool { return s.Churn != nil && s.Churn.Rounds > 0 },
 	invariant.NameChildren:   copies,
 	invariant.NameMetrics:    func(s *scenarios.Scenario) bool { return len(s.Expect.Metrics) > 0 },
 	invariant.NameLooks:      does("look"),

@@ -10,15 +10,15 @@ import (
 )
 
 // NameAudit looks at the audit trail: each answered admin request has exactly one ingress line; each committed change of the remote plane one leader
-// line with the same request ID, which replayed lines may stand in for or repeat; a request without an answer may lack its ingress line; leader lines
-// follow the Raft index in one node's log, and what was asked later has the higher index. A change that is known to be committed, because its leader
-// was killed right then, has its line although nobody was told.
+// line with the same request ID, which replayed lines may stand in for or repeat; a request without an answer has one if it took effect; each line has its request;
+// leader lines follow the Raft index in one node's log, and what was asked later has the higher index. A change that is
+// known to be committed, because its leader was killed right then, has its line although nobody was told.
 const NameAudit = "audit trail"
 
 var audit = judge{
 	name:    NameAudit,
 	promise: "every admin request is in the audit trail",
-	fails:   "a change has no audit line, or a wrong one",
+	fails:   "a change has no audit line or a wrong one, or a line has no request",
 	needs:   []string{ledger.FactsName, ledger.OperationsName, ledger.AuditName, ledger.FaultsName},
 	judge: func(s *ledger.Scenario, f *finding) {
 		if !s.Facts.LogsRead {
@@ -34,20 +34,20 @@ var audit = judge{
 		}
 		judged := 0
 		known := map[string]*ledger.Operation{}
-		for o := range administered(s) {
-			if o.Action == "" {
-				continue
-			}
+		for o := range where(s.Operations, func(o *ledger.Operation) bool { return o.Kind != ledger.KindProduce }) {
 			known[o.RequestID] = o
-			if o.Outcome == ledger.Unknown || o.Status == 401 {
-				continue
+			switch {
+			case o.Action == "" || o.Status == http.StatusUnauthorized:
+			case o.Outcome == ledger.Unknown:
+				unanswered(s, f, o, ingress[o.RequestID], leader[o.RequestID])
+			default:
+				judged++
+				auditOf(f, o, ingress[o.RequestID], leader[o.RequestID])
 			}
-			judged++
-			auditOf(f, o, ingress[o.RequestID], leader[o.RequestID])
 		}
-		for id, lines := range leader {
-			if known[id] == nil && len(ingress[id]) == 0 && !slices.ContainsFunc(lines, func(l ledger.AuditLine) bool { return l.Replayed }) {
-				f.breaks(id, "a leader line of %s names request %s, which nobody made", lines[0].Event, id)
+		for _, line := range s.Audit {
+			if known[line.RequestID] == nil && line.Event != "remote.list" && line.Event != "remote.get" { // faults read remotes for their evidence
+				f.breaks(line.RequestID, "the %s line of %s names request %s, which nobody made", line.Stage, line.Event, line.RequestID)
 			}
 		}
 		left := auditLeft(s, f, known, leader)
@@ -86,6 +86,43 @@ func auditLeft(s *ledger.Scenario, f *finding, known map[string]*ledger.Operatio
 	return left
 }
 
+// unanswered holds the lines of a request that got no answer against it. It may never have arrived; but if it took effect it has its ingress line,
+// unless the node that it went to has ended since.
+func unanswered(s *ledger.Scenario, f *finding, o *ledger.Operation, ingress, leader []ledger.AuditLine) {
+	what := fmt.Sprintf("%s (request %s, no answer)", action(o), o.RequestID)
+	for _, line := range slices.Concat(ingress, leader) {
+		if line.Outcome != "ok" && line.Outcome != "committed" {
+			continue // a request that was cut off need not say what it was about
+		}
+		asked := *o
+		asked.Status = line.Status
+		saysOf(f, &asked, what, &line)
+	}
+	first, replayed := committed(o, "", leader)
+	if len(ingress) > 1 || first > 1 && o.Action != "remote.reencrypt" {
+		f.breaks(o.RequestID, "%s has %d ingress lines and %d committed leader lines", what, len(ingress), first)
+	}
+	lived := !slices.ContainsFunc(s.Faults, func(x ledger.Fault) bool { return x.On == o.Node && x.Kind != "pause" && endOf(&x) >= o.At })
+	if len(ingress) == 0 && lived && s.Facts.LogsRead && (first+replayed > 0 || created(s, o)) {
+		f.breaks(o.RequestID, "%s took effect and has no ingress line", what)
+	}
+}
+
+// created tells whether a request must have made what it names: it is the only one that can have, and that was deleted later.
+func created(s *ledger.Scenario, o *ledger.Operation) bool {
+	kind, creates := strings.CutSuffix(o.Action, ".create")
+	unexplained := 0
+	for other := range where(s.Operations, func(x *ledger.Operation) bool { return creates && x != o && x.Target == o.Target }) {
+		switch {
+		case other.Action == o.Action && !rejected(other):
+			unexplained--
+		case other.Action == kind+".delete" && other.Outcome == ledger.Acknowledged:
+			unexplained++
+		}
+	}
+	return unexplained > 0
+}
+
 func auditOf(f *finding, o *ledger.Operation, ingress, leader []ledger.AuditLine) {
 	what := fmt.Sprintf("%s (request %s, status %d)", action(o), o.RequestID, o.Status)
 	own := 0
@@ -97,6 +134,9 @@ func auditOf(f *finding, o *ledger.Operation, ingress, leader []ledger.AuditLine
 	}
 	if own != 1 {
 		f.breaks(o.RequestID, "%s has %d ingress lines", what, own)
+	}
+	if first, replayed := committed(o, "", leader); rejected(o) && first+replayed > 0 && o.Action != "remote.reencrypt" {
+		f.breaks(o.RequestID, "%s was refused and has a committed leader line", what)
 	}
 	if o.Status < 200 || o.Status > 299 || !reachesLeader(o.Action) {
 		return
@@ -121,18 +161,34 @@ func saysOf(f *finding, o *ledger.Operation, what string, line *ledger.AuditLine
 	if o.Actor != "" && line.Actor != o.Actor {
 		f.breaks(o.RequestID, "%s: the %s line names %q as who asked, not %q", what, line.Stage, line.Actor, o.Actor)
 	}
-	if o.Action != "remote.reencrypt" && !sameTarget(line.Target, o.Target) {
+	if o.Action != "remote.reencrypt" && o.Target != "" && !sameTarget(line.Target, o.Target) {
 		f.breaks(o.RequestID, "%s: the %s line is about %q", what, line.Stage, line.Target)
 	}
 	if line.Stage == "leader" {
 		return
 	}
+	if o.Node != "" && line.Node != o.Node {
+		f.breaks(o.RequestID, "%s went to %s, and %s has the ingress line", what, o.Node, line.Node)
+	}
 	if line.Status != o.Status {
 		f.breaks(o.RequestID, "%s: the ingress line says status %d", what, line.Status)
 	}
-	if succeeded := o.Status < 300; succeeded != (line.Outcome == "ok") && o.Status != http.StatusServiceUnavailable {
+	if !fits(o, line.Outcome) {
 		f.breaks(o.RequestID, "%s: the ingress line says the outcome was %q", what, line.Outcome)
 	}
+}
+
+// fits tells whether an outcome is that of an answer. Refusals that have to do with remotes have words of their own.
+func fits(o *ledger.Operation, outcome string) bool {
+	switch {
+	case o.Status == http.StatusServiceUnavailable:
+		return outcome != "failed" || !strings.Contains(o.Text, "may still be applied")
+	case !rejected(o) || strings.HasPrefix(o.Action, "remote") || o.Action == "topic.delete" && o.Kind == ledger.KindAdmin:
+		return o.Status < http.StatusMultipleChoices == (outcome == "ok")
+	case o.Status == http.StatusForbidden:
+		return outcome == "denied"
+	}
+	return outcome == "rejected"
 }
 
 // sameTarget tells whether an audit line is about what the ledger names. A ledger may name a child without its parent.

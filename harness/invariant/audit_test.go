@@ -49,8 +49,20 @@ func TestAudit(t *testing.T) {
 		given{ledger.Fail, `the ingress line is about "orders/orders-to-b"`, func(s *ledger.Scenario) { s.Operations[4].Target = "bills/orders-to-b" }},
 		given{ledger.Pass, "2 answered requests", func(s *ledger.Scenario) {
 			s.Operations[4].Outcome, s.Operations[4].Status = ledger.Unknown, 0
-			s.Audit = s.Audit[1:]
+			s.Audit = s.Audit[2:]
 		}},
+		given{ledger.Fail, "took effect and has no ingress line", func(s *ledger.Scenario) { s.Operations[4].Outcome, s.Audit = ledger.Unknown, s.Audit[1:] }},
+		given{ledger.Pass, "", underFault(func(s *ledger.Scenario) {
+			s.Operations[4].Outcome, s.Operations[4].Node, s.Audit = ledger.Unknown, "source-1", s.Audit[1:]
+		})},
+		given{ledger.Fail, "(request r3, no answer) took effect", func(s *ledger.Scenario) {
+			s.Operations[6].Outcome, s.Audit = ledger.Unknown, s.Audit[:4]
+			s.Operations = append(s.Operations, ledger.Operation{Action: "topic.delete", Target: "other", Outcome: ledger.Acknowledged})
+		}},
+		given{ledger.Fail, `names "eve"`, func(s *ledger.Scenario) { s.Operations[4].Outcome, s.Audit[0].Actor = ledger.Unknown, "eve" }},
+		given{ledger.Fail, "ingress line of topic.create names request r3, which nobody made", func(s *ledger.Scenario) { s.Operations = s.Operations[:6] }},
+		given{ledger.Fail, `the outcome was "denied"`, func(s *ledger.Scenario) { s.Audit[4].Outcome = "denied" }},
+		given{ledger.Fail, "was refused and has a committed leader line", func(s *ledger.Scenario) { s.Operations[4].Status = 409 }},
 		given{ledger.Inconclusive, "no admin request was answered", func(s *ledger.Scenario) { s.Operations, s.Audit = s.Operations[:4], nil }},
 		given{ledger.Inconclusive, "the log of some node was not read", func(s *ledger.Scenario) { s.Facts.LogsRead = false }},
 	)
@@ -115,6 +127,7 @@ func TestAuditAsksForTheLineOfADeadLeader(t *testing.T) {
 
 	s = left() // nobody was answered, since the node that was asked is the one that died
 	s.Operations[7].Outcome, s.Operations[7].Status = ledger.Unknown, 0
+	s.Operations[7].Node, s.Audit[6].Target = s.Faults[0].On, "orders/orders-to-b"
 	s.Audit = append(s.Audit[:5], s.Audit[6])
 	expect(t, audit, s, ledger.Pass, "")
 	s.Audit = s.Audit[:5]

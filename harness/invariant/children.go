@@ -6,14 +6,14 @@ import (
 	"narad.example/harness/ledger"
 )
 
-// NameChildren looks at local children, by record: each one that the parent holds is in the child, with the same bytes, in order per key and not before its
-// delay is over. A copy more is right: a child gets what its parent gets at least once.
+// NameChildren looks at local children, by record: each one that the parent holds is in the child, with the same bytes, in order per key, not before its
+// delay is over and, in virtual time and without trouble at the source, soon after. A copy more is right: a child gets what its parent gets at least once.
 const NameChildren = "children complete"
 
 var childrenComplete = judge{
 	name:    NameChildren,
-	promise: "a local child holds what its parent got, in order and not before its delay",
-	fails:   "a local child lacks a record, or has it changed, in another order or too early",
+	promise: "a local child holds what its parent got, in order and on time",
+	fails:   "a local child lacks a record, or has it changed, in another order, too early or too late",
 	needs:   []string{ledger.FactsName, ledger.ParentName},
 	judge: func(s *ledger.Scenario, f *finding) {
 		looked := 0
@@ -28,6 +28,9 @@ var childrenComplete = judge{
 	},
 }
 
+// copyTime is how many seconds a record that is due may take to a local child.
+const copyTime = 3
+
 func childOf(s *ledger.Scenario, f *finding, c ledger.Child) (looked int) {
 	in := func(topic string) func(*ledger.Stored) bool {
 		return func(r *ledger.Stored) bool { return r.Topic == topic && r.Gone == 0 && r.ID != "" }
@@ -38,6 +41,7 @@ func childOf(s *ledger.Scenario, f *finding, c ledger.Child) (looked int) {
 			copies[r.ID] = r
 		}
 	}
+	trouble, timed := troubleAtSource(s), s.Facts.Virtual && !broke(s, "clock")
 	last := map[stream]*ledger.Stored{} // of the child, by parent's partition and key
 	seen := map[string]bool{}           // in the parent, which may have a record twice as well
 	for r := range where(s.Parent, in(c.Parent)) {
@@ -59,6 +63,8 @@ func childOf(s *ledger.Scenario, f *finding, c ledger.Child) (looked int) {
 			f.breaks(r.ID, "%s has another key or payload in %s", r.ID, c.Topic)
 		case copied.TimestampS < r.TimestampS+c.DelayMS/1000-1 && !wrongClock(s, &ledger.Link{DelayMS: c.DelayMS}):
 			f.breaks(r.ID, "%s came to %s after %d s, which is before its delay of %s is over", r.ID, c.Topic, copied.TimestampS-r.TimestampS, moment(c.DelayMS))
+		case timed && copied.TimestampS > r.TimestampS+c.DelayMS/1000+copyTime && !meets(trouble, r.TimestampS*1000-s.Facts.Epoch, (copied.TimestampS+1)*1000-s.Facts.Epoch):
+			f.breaks(r.ID, "%s came to %s after %d s, although its delay is %s", r.ID, c.Topic, copied.TimestampS-r.TimestampS, moment(c.DelayMS))
 		}
 		if r.Key == "" {
 			continue

@@ -27,6 +27,7 @@ func TestChildrenComplete(t *testing.T) {
 		"another key":       {func(s *ledger.Scenario) { s.Parent[3].Key = "other" }, ledger.Fail},
 		"another order":     {func(s *ledger.Scenario) { s.Parent[2].Offset, s.Parent[3].Offset = 1, 0 }, ledger.Fail},
 		"too early":         {func(s *ledger.Scenario) { s.Parent[3].TimestampS = 105 }, ledger.Fail},
+		"too late":          {func(s *ledger.Scenario) { s.Parent[3].TimestampS, s.Facts.Virtual = 114, true }, ledger.Fail},
 		"a clock was wrong": {func(s *ledger.Scenario) { s.Parent[3].TimestampS, s.Faults = 105, []ledger.Fault{{Kind: "clock"}} }, ledger.Pass},
 		"never drained":     {func(s *ledger.Scenario) { s.Parent, s.Facts.Phases.Drained = s.Parent[:3], 0 }, ledger.Inconclusive},
 		"not read":          {func(s *ledger.Scenario) { s.Facts.Parents = []string{"orders"} }, ledger.Inconclusive},

@@ -9,4 +9,5 @@
 //
 // It runs no goroutine. It refused to look at the broker's own counters for gaps, order and bytes: those rest on what the tap saw and on
 // what replay answered. The one counter that counts is the resent records, since nobody else can know which requests were in doubt.
+// What else the broker says of itself, such as lag, losses and audit lines, is held against what producers, consumers and the tap saw.
 package invariant

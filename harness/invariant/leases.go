@@ -34,20 +34,17 @@ var lentOnce = judge{
 		if len(s.Facts.Consumed) > 0 {
 			made = ledger.ProducesOf(s.Operations, nil)
 		}
-		for i := range s.Facts.Consumed {
-			c := &s.Facts.Consumed[i]
-			for at, events := range leasesOf(s, c.Topic) {
-				for i, e := range events {
-					if e.What != ledger.Lent {
-						continue
-					}
-					lent++
-					if o := made.Of(e.ID); o != nil && e.Payload != cmp.Or(o.Seen, o.Payload) {
-						f.breaks(e.ID, "%s of %s was lent with other bytes than %s has", at, c.Topic, e.ID)
-					}
-					if holds := heldUntil(events, i, c.Lease); e.Done < holds && !c.Moves && !ended(s, e, c.Lease) {
-						f.breaks(cmp.Or(e.ID, at.String()), "%s of %s was lent at %s of the run, while another consumer had it until %s", at, c.Topic, moment(e.Done), moment(holds))
-					}
+		for at, events := range leasesOf(s) {
+			for i, e := range events {
+				if e.What != ledger.Lent {
+					continue
+				}
+				lent++
+				if o := made.Of(e.ID); o != nil && e.Payload != cmp.Or(o.Seen, o.Payload) {
+					f.breaks(e.ID, "%s was lent with other bytes than %s has", at, e.ID)
+				}
+				if holds := heldUntil(events, i, at.Lease); e.Done < holds && !ended(s, e, at.Consumed) {
+					f.breaks(at.name(), "%s was lent at %s of the run, while another consumer had it until %s", at, moment(e.Done), moment(holds))
 				}
 			}
 		}
@@ -71,9 +68,12 @@ func heldUntil(events []*ledger.Lease, i int, lease int64) (until int64) {
 	return until
 }
 
-// ended tells whether a node of the source ended within a lease before the event: leases end with their node.
-func ended(s *ledger.Scenario, e *ledger.Lease, lease int64) bool {
-	return slices.ContainsFunc(s.Facts.Deaths, func(d ledger.Death) bool { return d.At <= e.Done && d.Over() >= e.At-lease })
+// ended tells whether the lease before an event may have ended early: leases end with their node, and when their partition moves.
+func ended(s *ledger.Scenario, e *ledger.Lease, c *ledger.Consumed) bool {
+	if from := s.Facts.MovesFrom; c.Moves && (from == nil || e.Done >= s.Facts.Phases.LoadStart+*from) {
+		return true
+	}
+	return slices.ContainsFunc(s.Facts.Deaths, func(d ledger.Death) bool { return d.At <= e.Done && d.Over() >= e.At-c.Lease })
 }
 
 var leasesHold = judge{
@@ -83,28 +83,26 @@ var leasesHold = judge{
 	needs:   []string{ledger.FactsName},
 	judge: func(s *ledger.Scenario, f *finding) {
 		looked := 0
-		for _, c := range s.Facts.Consumed {
-			for at, events := range leasesOf(s, c.Topic) {
-				begun, least, most := map[int64]bool{}, map[int64]int64{}, map[int64]int64{} // by lease: that it was seen, and when it ends at the earliest and latest
-				for _, e := range events {
-					if e.What == ledger.Lent {
-						begun[e.Ended], least[e.Ended], most[e.Ended] = true, e.At+c.Lease, e.Done+c.Lease
-						continue
+		for at, events := range leasesOf(s) {
+			begun, least, most := map[int64]bool{}, map[int64]int64{}, map[int64]int64{} // by lease: that it was seen, and when it ends at the earliest and latest
+			for _, e := range events {
+				if e.What == ledger.Lent {
+					begun[e.Ended], least[e.Ended], most[e.Ended] = true, e.At+at.Lease, e.Done+at.Lease
+					continue
+				}
+				if begun[e.Lent] && !ended(s, e, at.Consumed) {
+					looked++
+					switch {
+					case e.Status == http.StatusGone && e.Done < least[e.Lent]:
+						f.breaks(at.name(), "%s could not be %s at %s of the run, although its lease went on until %s", at, e.What, moment(e.Done), moment(least[e.Lent]))
+					case e.Status == http.StatusNoContent && e.At > most[e.Lent]:
+						f.breaks(at.name(), "%s was %s at %s of the run, although its lease had ended at %s", at, e.What, moment(e.At), moment(most[e.Lent]))
 					}
-					if begun[e.Lent] && !c.Moves && !ended(s, e, c.Lease) {
-						looked++
-						switch {
-						case e.Status == http.StatusGone && e.Done < least[e.Lent]:
-							f.breaks(cmp.Or(e.ID, at.String()), "%s of %s could not be %s at %s of the run, although its lease went on until %s", at, c.Topic, e.What, moment(e.Done), moment(least[e.Lent]))
-						case e.Status == http.StatusNoContent && e.At > most[e.Lent]:
-							f.breaks(cmp.Or(e.ID, at.String()), "%s of %s was %s at %s of the run, although its lease had ended at %s", at, c.Topic, e.What, moment(e.At), moment(most[e.Lent]))
-						}
-					}
-					if e.What == ledger.Extended && e.Status != http.StatusGone {
-						most[e.Lent] = e.Done + c.Lease // also when no answer came
-						if e.Status == http.StatusNoContent {
-							least[e.Lent] = e.At + c.Lease
-						}
+				}
+				if e.What == ledger.Extended && e.Status != http.StatusGone {
+					most[e.Lent] = e.Done + at.Lease // also when no answer came
+					if e.Status == http.StatusNoContent {
+						least[e.Lent] = e.At + at.Lease
 					}
 				}
 			}
@@ -120,20 +118,18 @@ var ackedOnce = judge{
 	needs:   []string{ledger.FactsName},
 	judge: func(s *ledger.Scenario, f *finding) {
 		acked := 0
-		for _, c := range s.Facts.Consumed {
-			for at, events := range leasesOf(s, c.Topic) {
-				var ack *ledger.Lease // that was answered and survives
-				for _, e := range events {
-					switch {
-					case e.What == ledger.Acked && e.Status == http.StatusNoContent:
-						acked++
-						lost := func(d ledger.Death) bool { return !d.Graceful && d.At <= e.Done+mayBeLost(s, e) && d.Over() >= e.At }
-						if !slices.ContainsFunc(s.Facts.Deaths, lost) {
-							ack = e
-						}
-					case e.What == ledger.Lent && ack != nil && e.Began > ack.Ended:
-						f.breaks(cmp.Or(e.ID, at.String()), "%s of %s was acked at %s of the run and lent again at %s", at, c.Topic, moment(ack.Done), moment(e.At))
+		for at, events := range leasesOf(s) {
+			var ack *ledger.Lease // that was answered and survives
+			for _, e := range events {
+				switch {
+				case e.What == ledger.Acked && e.Status == http.StatusNoContent:
+					acked++
+					lost := func(d ledger.Death) bool { return !d.Graceful && d.At <= e.Done+mayBeLost(s, e) && d.Over() >= e.At }
+					if !slices.ContainsFunc(s.Facts.Deaths, lost) {
+						ack = e
 					}
+				case e.What == ledger.Lent && ack != nil && e.Began > ack.Ended:
+					f.breaks(at.name(), "%s was acked at %s of the run and lent again at %s", at, moment(ack.Done), moment(e.At))
 				}
 			}
 		}
@@ -162,21 +158,22 @@ var emptied = judge{
 			f.lack("%s", missing)
 			return
 		}
-		records := 0
-		for _, c := range s.Facts.Consumed {
+		records, settled := 0, map[lentRecord]bool{}
+		for at, events := range leasesOf(s) {
+			at.id = "" // a lease does not know that of a tiny record
+			settled[at] = slices.ContainsFunc(events, func(e *ledger.Lease) bool {
+				return e.What == ledger.Acked && (e.Status == http.StatusNoContent || e.Status == 0 || e.Status >= 500)
+			})
+		}
+		for i := range s.Facts.Consumed {
+			c := &s.Facts.Consumed[i]
 			if !c.Over {
 				f.lack("the consumers of %s were not done", c.Topic)
 				continue
 			}
-			settled := map[place]bool{}
-			for at, events := range leasesOf(s, c.Topic) {
-				settled[at.place] = slices.ContainsFunc(events, func(e *ledger.Lease) bool {
-					return e.What == ledger.Acked && (e.Status == http.StatusNoContent || e.Status == 0 || e.Status >= 500)
-				})
-			}
-			for r := range where(s.Parent, func(r *ledger.Stored) bool { return r.Topic == c.Topic && r.Gone == 0 }) {
+			for r := range heldBy(s, c.Topic) {
 				records++
-				if at := (place{r.Partition, r.Offset}); !settled[at] {
+				if at := (place{r.Partition, r.Offset}); !settled[lentRecord{c, at, ""}] {
 					f.breaks(cmp.Or(r.ID, at.String()), "%s of %s was not acked by anybody", at, c.Topic)
 				}
 			}
@@ -187,20 +184,28 @@ var emptied = judge{
 
 // lentRecord is a record of a topic. A topic that was made again has others at the same places.
 type lentRecord struct {
+	*ledger.Consumed
 	place
 	id string
 }
 
-// leasesOf is what happened to each record of a topic, in the order of the answers.
-func leasesOf(s *ledger.Scenario, topic string) iter.Seq2[lentRecord, []*ledger.Lease] {
+func (r lentRecord) String() string { return r.place.String() + " of " + r.Topic }
+
+func (r lentRecord) name() string { return cmp.Or(r.id, r.place.String()) }
+
+// leasesOf is what happened to each record that consumers got, in the order of the answers.
+func leasesOf(s *ledger.Scenario) iter.Seq2[lentRecord, []*ledger.Lease] {
 	all := map[lentRecord][]*ledger.Lease{}
 	var order []lentRecord
-	for e := range where(s.Leases, func(e *ledger.Lease) bool { return e.Topic == topic }) {
-		r := lentRecord{place{e.Partition, e.Offset}, e.ID}
-		if all[r] == nil {
-			order = append(order, r)
+	for i := range s.Facts.Consumed {
+		c := &s.Facts.Consumed[i]
+		for e := range where(s.Leases, func(e *ledger.Lease) bool { return e.Topic == c.Topic && e.What != ledger.Nothing }) {
+			r := lentRecord{c, place{e.Partition, e.Offset}, e.ID}
+			if all[r] == nil {
+				order = append(order, r)
+			}
+			all[r] = append(all[r], e)
 		}
-		all[r] = append(all[r], e)
 	}
 	return func(yield func(lentRecord, []*ledger.Lease) bool) {
 		for _, r := range order {

@@ -18,4 +18,8 @@ func TestPinned(t *testing.T) {
 	require.Equal(t, ledger.Pass, said(pinned, s).Verdict, "a child's partitions are its own")
 	s.Parent[0].Partition = 1
 	require.Equal(t, ledger.Fail, said(pinned, s).Verdict)
+	s.Faults = []ledger.Fault{{Kind: "kill", On: "source-2", End: 5000}}
+	require.Equal(t, ledger.Fail, said(pinned, s).Verdict, "it waits for an owner that restarts")
+	s.Faults[0].End = 40_000
+	require.Equal(t, ledger.Pass, said(pinned, s).Verdict, "but not for a dead one")
 }

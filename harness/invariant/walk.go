@@ -22,6 +22,13 @@ func where[T any](all []T, wanted func(*T) bool) iter.Seq[*T] {
 	}
 }
 
+func length[T any](all iter.Seq[T]) (n int64) {
+	for range all {
+		n++
+	}
+	return n
+}
+
 // produced are the produces, whatever the source answered; acknowledged those that it answered for.
 func produced(s *ledger.Scenario) iter.Seq[*ledger.Operation] {
 	return where(s.Operations, func(o *ledger.Operation) bool { return o.Kind == ledger.KindProduce })

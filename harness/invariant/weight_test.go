@@ -119,7 +119,7 @@ func TestWhatARecordTakes(t *testing.T) {
 	}))
 	t.Logf("a record takes %d bytes once loaded, %d to judge and %d in the folder", load/n, judge/n, size/n)
 	require.Less(t, load/n, 750)
-	require.Less(t, judge/n, 600)
+	require.Less(t, judge/n, 700)
 	require.Less(t, size/n, 90)
 }
 

@@ -34,6 +34,11 @@ type Facts struct {
 
 	Consumed []Consumed `json:"consumed,omitempty"`
 	Children []Child    `json:"children,omitempty"` // local ones
+	Churn    []Trial    `json:"churn,omitempty"`
+	Rest     []Rest     `json:"rest,omitempty"` // of every node; none when the run did not drain
+
+	MovesFrom *int64             `json:"moves_from_ms,omitempty"` // of the load's time: the first step that moves partitions
+	Oldest    map[string][]int64 `json:"oldest,omitempty"`        // by topic of the source and partition: the first offset that could be read back at the end
 
 	CatchUps []CatchUp `json:"catch_ups,omitempty"`
 
@@ -74,6 +79,8 @@ type Link struct {
 	StartOffsets []int64            `json:"start_offsets"` // by parent partition; a partition beyond the list starts at 0
 	Skip         map[string][]int64 `json:"skip,omitempty"`
 	AttachedAt   int64              `json:"attached_ms"`
+	AnsweredAt   int64              `json:"answered_ms,omitempty"` // by then the attach was done
+	From         string             `json:"from,omitempty"`        // where it was asked to start
 	DetachedAt   int64              `json:"detached_ms,omitempty"` // 0 while attached
 	NextOffsets  map[int]int64      `json:"next_offsets,omitempty"`
 }

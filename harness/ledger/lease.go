@@ -6,6 +6,7 @@ const (
 	Acked    = "acked"
 	Extended = "extended"
 	Returned = "returned"
+	Nothing  = "nothing" // a consume brought no record
 )
 
 // Lease is one thing between a consumer of the run and the source's queue (leases.jsonl): a record was lent, or its consumer asked to settle it.

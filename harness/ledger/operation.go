@@ -4,6 +4,7 @@ package ledger
 const (
 	KindProduce = "produce"
 	KindAdmin   = "admin"
+	KindAside   = "aside" // an audited request that is no part of the scenario's plot: of the churn, or a crooked one
 )
 
 // Outcomes of an Operation. Unknown means that no answer came, or one that leaves open whether it was done: it may have been.
@@ -37,6 +38,6 @@ type Operation struct {
 	Expect    int      `json:"expect,omitempty"`  // of a scenario step: the status asked for
 	Says      string   `json:"says,omitempty"`    // of a scenario step: words that its refusal must have
 	Text      string   `json:"text,omitempty"`    // of an admin operation: the text of its refusal, or a good answer that names what it found or did; the judge of secrets looks in it
-	Changed   []string `json:"changed,omitempty"` // of an admin operation that is about several things: those that its answer says it changed
+	Changed   []string `json:"changed,omitempty"` // of an admin operation that is about several things: those that its answer says it changed; of a skip: partition/offset
 	Problem   string   `json:"problem,omitempty"` // the class of a transport failure; never a body or a URL
 }

@@ -42,12 +42,26 @@ func (a reply) String() string {
 // request is one admin request with what the ledger remembers of it.
 type request struct {
 	do      func(ctx context.Context, c *client.Client) error
+	as      *account                // who asks; nil is the root admin
 	action  string                  // the audit event, "" when the request has none
 	target  string                  // what it is about, as its audit line names it
 	expect  int                     // of a scenario's step
 	says    string                  // of a scenario's step
 	answer  any                     // where do puts the body of a success that the ledger keeps, nil for none
 	changed func() (names []string) // of an answer that names several things that it changed, else nil
+}
+
+// by is the same request of another user.
+func (r request) by(user *account) request {
+	r.as = user
+	return r
+}
+
+func (r *request) client(n cluster.Node) *client.Client {
+	if r.as != nil {
+		return n.ClientAs(r.as.name, r.as.password)
+	}
+	return n.Client()
 }
 
 // ok is the status of a success, of which the client says no more than that it was one.
@@ -90,6 +104,7 @@ type admin struct {
 	scene
 	sampler  *sampler
 	reader   *reader
+	errand   string              // what it asks for beside the plot of the scenario; "" for setup and steps
 	requests int                 // so far, for their IDs
 	field    string              // of the step in work, as in steps[2]
 	users    map[string]*account // by remote
@@ -97,7 +112,10 @@ type admin struct {
 	secrets  []string            // that the judge of secrets looks for
 }
 
-// account is the user of a remote on the target.
+// aside is an admin with request IDs and secrets of its own.
+func (p *admin) aside(errand string) *admin { return &admin{scene: p.scene, errand: errand} }
+
+// account is a user, such as that of a remote on the target.
 type account struct{ name, password string }
 
 // newSecret is a password that is random and not of the seed: nothing of the run depends on it.
@@ -112,10 +130,16 @@ func (p *admin) newSecret() string {
 // ask asks a node and writes the operation down, whatever came back.
 func (p *admin) ask(ctx context.Context, n cluster.Node, r request) reply {
 	p.requests++
-	id := fmt.Sprintf("%016x", workload.Seed(p.seed, fmt.Sprintf("request %d", p.requests)))
+	id := fmt.Sprintf("%016x", workload.Seed(p.seed, fmt.Sprintf("%srequest %d", p.errand, p.requests)))
 	actor, _ := p.Admin()
 	op := ledger.Operation{At: p.now(), Kind: ledger.KindAdmin, Node: n.Name(), Actor: actor, Action: r.action, Target: r.target, RequestID: id, Expect: r.expect, Says: r.says}
-	out := answerOf(r.do(client.WithRequestID(ctx, id), n.Client()), r.ok())
+	if p.errand != "" {
+		op.Kind = ledger.KindAside
+	}
+	if r.as != nil {
+		op.Actor = r.as.name
+	}
+	out := answerOf(r.do(client.WithRequestID(ctx, id), r.client(n)), r.ok())
 	if out.Status == r.ok() && r.answer != nil {
 		out.Text = answerText(r.answer)
 	}

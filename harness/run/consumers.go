@@ -2,19 +2,18 @@ package run
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"narad.example/harness/ledger"
 	"narad.example/harness/workload"
-	"narad.example/scenarios"
 )
 
 // consumers take the records of the source's topics, from the start of the load until nothing is left.
 type consumers struct {
 	scene
 	finish  chan struct{} // closed when the load is over and the faults are healed
+	stored  chan struct{} // closed when the records have arrived, in delayed children too
 	running sync.WaitGroup
 }
 
@@ -33,13 +32,12 @@ func (c *consumers) begin(ctx context.Context) {
 	c.running.Go(func() {
 		c.guard("the consumers", func() {
 			over, err := workload.Consume(ctx, &workload.Consuming{
-				Seed: c.seed, Fleets: fleets, Nodes: nodes, Now: c.now, Record: c.leases.Append, Finish: c.finish,
+				Seed: c.seed, Fleets: fleets, Nodes: nodes, Now: c.now, Record: c.leases.Append, Finish: c.finish, Stored: c.stored,
 			})
 			c.check(err)
-			moves := slices.ContainsFunc(c.s.Steps, func(s scenarios.Step) bool { return scenarios.Moves(s.Action) })
 			c.change(func(facts *ledger.Facts) {
 				for i, f := range fleets {
-					facts.Consumed = append(facts.Consumed, ledger.Consumed{Topic: f.Topic, Lease: f.Lease.Milliseconds(), Moves: moves, Over: over[i]})
+					facts.Consumed = append(facts.Consumed, ledger.Consumed{Topic: f.Topic, Lease: f.Lease.Milliseconds(), Moves: facts.MovesFrom != nil, Over: over[i]})
 				}
 			})
 		})

@@ -132,6 +132,11 @@ func factsOf(s *scenarios.Scenario, o *Options) ledger.Facts {
 	if f.Lines == nil {
 		f.Lines = Lines(s)
 	}
+	for _, st := range s.Steps {
+		if at := st.At.D().Milliseconds(); scenarios.Moves(st.Action) && (f.MovesFrom == nil || at < *f.MovesFrom) {
+			f.MovesFrom = &at
+		}
+	}
 	for _, r := range s.Relax {
 		f.Relax = append(f.Relax, ledger.Relax{Judge: r.Judge, Reason: r.Reason})
 	}

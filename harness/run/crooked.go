@@ -2,10 +2,10 @@ package run
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"narad.example/harness/ledger"
@@ -24,6 +24,10 @@ var crooked = []crookedRequest{
 	{http.MethodPost, []string{"remotes"}, `{"name": "crooked", "url": "TARGET", "username": "a", "password": "SECRET", "ca_pem": "no certificate"}`},
 	{http.MethodPatch, []string{"remotes", "nobody"}, `{"password": "SECRET"}`},
 	{http.MethodPost, []string{"users"}, `{"username": "no name!", "password": "SECRET"}`},
+	{http.MethodPatch, []string{"remotes", "b"}, `{"password": "SECRET", "limits": {"max_in_flight": -1}}`},
+	{http.MethodPatch, []string{"remotes", "b"}, `{"password": "SECRET SECRET SECRET"}`},
+	{http.MethodPost, []string{"users"}, `{"username": "crooked", "password": "SECRET SECRET SECRET"}`},
+	{http.MethodPost, []string{"users"}, `{"username": "admin", "password": "SECRET"}`},
 	{http.MethodPost, []string{"users"}, `"SECRET"`},
 	{http.MethodPut, []string{"users", "nobody", "password"}, `{"new_password": "SECRET"}`},
 	{http.MethodPut, []string{"users", "nobody", "password"}, `{"new_password": "SECRET"`},
@@ -35,32 +39,45 @@ type crookedRequest struct {
 	body   string
 }
 
-// refusal is the answer to a crooked request, written where the judge of secrets looks.
-type refusal struct {
-	Request int             `json:"request"`
-	Status  int             `json:"status"`
-	Body    json.RawMessage `json:"body,omitempty"`
+// event is the audit event of the request.
+func (r *crookedRequest) event() string {
+	verbs := map[string]string{http.MethodPost: ".create", http.MethodPatch: ".update", http.MethodPut: ".password"}
+	return strings.TrimSuffix(r.path[0], "s") + verbs[r.method]
 }
 
-// askCrookedly sends each crooked request to a node of the source and keeps what it answers. One that is not refused would have changed something.
+// refusal is the answer to a crooked request, written where the judge of secrets looks.
+type refusal struct {
+	Request int    `json:"request"`
+	Status  int    `json:"status"`
+	Body    string `json:"body,omitempty"`
+}
+
+// askCrookedly sends the crooked requests to the nodes of the source in turn and keeps what they answer. One that is not refused would have changed
+// something. The first is sent once more, by somebody whom no node knows.
 func (p *admin) askCrookedly(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, setupLimit)
 	defer cancel()
-	c := anyRunning(p.sources()).Client()
+	asker, nodes := p.aside("crooked"), p.sources()
 	var answers []refusal
-	for i, r := range crooked {
+	for i, r := range slices.Concat(crooked, crooked[:1]) {
 		body := strings.NewReplacer("SECRET", p.newSecret(), "TARGET", p.Remote().URL).Replace(r.body)
-		err := client.Send(ctx, c, r.method, []byte(body), r.path...)
-		var refused *client.Error
-		if !errors.As(err, &refused) || refused.Status < 400 {
-			p.trouble("crooked request %d was not refused: %v", i+1, err)
-			continue
+		req := request{action: r.event(), do: func(ctx context.Context, c *client.Client) error {
+			err := client.Send(ctx, c, r.method, []byte(body), r.path...)
+			var refused *client.Error
+			if errors.As(err, &refused) {
+				answers = append(answers, refusal{Request: i + 1, Status: refused.Status, Body: string(refused.Body)})
+			}
+			return err
+		}}
+		if len(p.s.Source.Older) > 0 {
+			req.action = "" // an older release has no routes for remotes, and no audit lines of them
 		}
-		a := refusal{Request: i + 1, Status: refused.Status}
-		if json.Valid(refused.Body) {
-			a.Body = refused.Body
+		if i == len(crooked) {
+			req.as = &account{"stranger", p.newSecret()}
 		}
-		answers = append(answers, a)
+		if a := asker.ask(ctx, nodes[i%len(nodes)], req); a.Status < http.StatusBadRequest {
+			p.trouble("crooked request %d was not refused: %s", i+1, a)
+		}
 	}
 	p.check(ledger.Write(p.path(filepath.Join(ledger.NodesName, "refusals.jsonl")), answers))
 }

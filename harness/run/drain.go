@@ -64,6 +64,7 @@ func (p *play) drain(ctx context.Context) {
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	first, found := p.awaitTicks(ctx, func(t tick) []string { return t.waiting })
+	close(p.consumers.stored)
 	if !found {
 		return
 	}

@@ -266,7 +266,8 @@ func audited(r *http.Request, body []byte) string {
 
 func (n *memNode) audit(r *http.Request, event, target, outcome string, status int) {
 	l := slog.New(slog.NewJSONHandler(n.log, nil)).With("component", "audit")
-	args := []any{"event", event, "actor", "admin", "target", target, "outcome", outcome, "request_id", r.Header.Get(wire.HeaderRequestID)}
+	actor, _, _ := r.BasicAuth()
+	args := []any{"event", event, "actor", actor, "target", target, "outcome", outcome, "request_id", r.Header.Get(wire.HeaderRequestID)}
 	if status != 0 {
 		args = append(args, "status", status)
 	} else {
@@ -275,9 +276,9 @@ func (n *memNode) audit(r *http.Request, event, target, outcome string, status i
 	l.Info("audit", args...)
 }
 
-// isCrooked tells whether a request is one of crooked, all of which a node refuses.
-func isCrooked(r *http.Request, body []byte) bool {
-	return slices.ContainsFunc(crooked, func(c crookedRequest) bool {
+// whichCrooked is the place of a request in crooked, all of which a node refuses, or -1.
+func whichCrooked(r *http.Request, body []byte) int {
+	return slices.IndexFunc(crooked, func(c crookedRequest) bool {
 		shape := strings.Split(strings.ReplaceAll(c.body, "TARGET", "SECRET"), "SECRET")
 		return r.Method == c.method && r.URL.Path == "/v1/"+strings.Join(c.path, "/") &&
 			strings.HasPrefix(string(body), shape[0]) && strings.HasSuffix(string(body), shape[len(shape)-1])
@@ -288,12 +289,13 @@ func (n *memNode) routes() {
 	handle := func(pattern, event string, status int, f func(r *http.Request, body []byte) any) {
 		n.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
-			if isCrooked(r, body) {
+			n.rig.mu.Lock()
+			defer n.rig.mu.Unlock()
+			if i := whichCrooked(r, body); i >= 0 {
+				n.audit(r, crooked[i].event(), "", "rejected", http.StatusBadRequest)
 				http.Error(w, `{"error": "refused"}`, http.StatusBadRequest)
 				return
 			}
-			n.rig.mu.Lock()
-			defer n.rig.mu.Unlock()
 			out := f(r, body)
 			if event != "" {
 				if strings.HasPrefix(event, "remote") && !n.rig.silent {

@@ -85,7 +85,7 @@ func newPlay(s *scenarios.Scenario, o *Options, seed uint64) (*play, error) {
 	p.reader = &reader{scene: p.scene}
 	p.admin = &admin{scene: p.scene, sampler: p.sampler, reader: p.reader, users: map[string]*account{}, ties: map[string]tie{}}
 	p.timeline = &timeline{scene: p.scene, admin: p.admin, injector: &injector{scene: p.scene, admin: p.admin, sampler: p.sampler}}
-	p.consumers = &consumers{scene: p.scene, finish: make(chan struct{})}
+	p.consumers = &consumers{scene: p.scene, finish: make(chan struct{}), stored: make(chan struct{})}
 	return p, nil
 }
 
@@ -100,7 +100,7 @@ func (p *play) limit() time.Duration {
 			longer += memberLimit
 		}
 	}
-	return 2*setupLimit + 2*loadLength(p.s) + lateMost + longer + p.s.Expect.Drained.D() + healLimit + attachLimit + readLimit
+	return 2*setupLimit + 2*loadLength(p.s) + lateMost + longer + p.s.Expect.Drained.D() + healLimit + attachLimit + restLimit + readLimit
 }
 
 // run is the flow: start, faults, heal, drain, read.
@@ -150,6 +150,10 @@ func (p *play) onRig(ctx context.Context) {
 		p.consumers.running.Wait()
 	}()
 	p.consumers.begin(consuming)
+	faulty, hurry := context.WithCancel(ctx)
+	awaitChurn := p.beginChurn(ctx, faulty)
+	defer awaitChurn()
+	defer hurry()
 	p.underFaults(ctx)
 	if ctx.Err() == nil {
 		p.sampler.enter(PhaseHeal)
@@ -166,8 +170,11 @@ func (p *play) onRig(ctx context.Context) {
 	}
 	p.sampler.enter(PhaseDrain)
 	close(p.consumers.finish)
+	hurry()
 	p.drain(ctx)
 	p.consumers.await(stopConsuming)
+	awaitChurn()
+	p.rest(ctx)
 	p.check(p.finishLinks(ctx))
 	p.admin.askCrookedly(ctx)
 }

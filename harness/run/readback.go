@@ -125,8 +125,16 @@ func (p *reader) readBack(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, readLimit)
 	defer cancel()
 	all, read := p.read(ctx, p.sources(), slices.Sorted(maps.Keys(p.s.Topics)))
+	oldest := map[string][]int64{}
+	for _, topic := range read {
+		if detail, err := p.sources()[0].Client().Topic(ctx, topic, nil); err == nil && !detail.Partial {
+			for _, st := range detail.PartitionStats {
+				oldest[topic] = append(oldest[topic], st.OldestOffset)
+			}
+		}
+	}
 	p.check(ledger.Write(p.path(ledger.ParentName), p.withKept(all)))
-	p.change(func(f *ledger.Facts) { f.Parents = read })
+	p.change(func(f *ledger.Facts) { f.Parents, f.Oldest = read, oldest })
 	if p.s.Target.Fake != nil {
 		return
 	}

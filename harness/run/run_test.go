@@ -23,10 +23,10 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const calm = `
 name: by hand
-covers: [no-gap]
 topics: {orders: }
 links: [{parent: orders, child: orders-to-b}]
 consumers: []
+relax: [{judge: at rest, reason: the rig has no gauges}, {judge: lag is true, reason: the rig has no gauges}]
 load: [{topic: orders, rate: 50/s, for: 20s, keys: 20, batch: 10, payload: {json: 50%, text: 30%, binary: 20%, size: 1B..2KiB}}]
 `
 
@@ -167,7 +167,7 @@ func TestStepsAndWhatCannotStart(t *testing.T) {
 	require.Contains(t, verdictOf(t, out, invariant.NameSteps).Says, "2 actions")
 	n := 0
 	for _, op := range folder.Operations {
-		if op.Action == "user.password" {
+		if op.Action == "user.password" && op.Kind == ledger.KindAdmin {
 			n++
 			require.Equal(t, 204, op.Status)
 		}

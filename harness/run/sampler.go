@@ -116,7 +116,7 @@ func (p *sampler) sample(ctx context.Context) {
 			t.waiting = append(t.waiting, fmt.Sprintf("%s has %d records in its ingress backlog", s.Node, s.Backlog))
 		}
 	}
-	shown := p.lookAtLinks(ctx)
+	shown := p.lookAtLinks(ctx, samples)
 	for _, l := range p.links() {
 		i := slices.IndexFunc(shown, func(s ledger.Sample) bool { return s.Parent == l.Parent && s.Child == l.Child && !s.Silent })
 		if i < 0 {
@@ -188,7 +188,7 @@ func (p *sampler) lookAt(ctx context.Context, n cluster.Node) ledger.Sample {
 }
 
 // lookAtLinks reads the children listing of every parent with a link.
-func (p *sampler) lookAtLinks(ctx context.Context) []ledger.Sample {
+func (p *sampler) lookAtLinks(ctx context.Context, nodes []ledger.Sample) []ledger.Sample {
 	var out []ledger.Sample
 	asked := map[string]bool{}
 	for _, l := range p.links() {
@@ -196,6 +196,7 @@ func (p *sampler) lookAtLinks(ctx context.Context) []ledger.Sample {
 			continue
 		}
 		asked[l.Parent] = true
+		began := p.now()
 		node, listing, ok := p.listing(ctx, l.Parent, false)
 		if !ok {
 			out = append(out, ledger.Sample{At: p.now(), Node: node, Parent: l.Parent, Child: l.Child, Silent: true})
@@ -209,6 +210,7 @@ func (p *sampler) lookAtLinks(ctx context.Context) []ledger.Sample {
 			states += c.Name + "=" + string(c.State) + " "
 			s := ledger.Sample{
 				At: p.now(), Node: node, Parent: l.Parent, Child: c.Name, State: string(c.State), Lag: c.LagMessages, LagComplete: c.LagComplete,
+				Asked: began, LagMS: int64(c.LagSeconds * 1000), LagGauge: lagGauge(nodes, c.Name),
 			}
 			if b := c.BlockedAt; b != nil {
 				s.Blocked = fmt.Sprintf("partition %d, offset %d: %s", b.Partition, b.Offset, b.State)
@@ -218,6 +220,19 @@ func (p *sampler) lookAtLinks(ctx context.Context) []ledger.Sample {
 		p.keep(l.Parent, states, listing)
 	}
 	return out
+}
+
+// lagGauge sums the lag of a child's cursors over the metrics of nodes.
+func lagGauge(nodes []ledger.Sample, child string) (lag int64) {
+	prefix := fmt.Sprintf("narad_fanout_lag_messages{child=%q,", child)
+	for i := range nodes {
+		for series, v := range nodes[i].Metrics {
+			if strings.HasPrefix(series, prefix) {
+				lag += int64(v)
+			}
+		}
+	}
+	return lag
 }
 
 // behind tells which local children lack records.

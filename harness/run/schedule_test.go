@@ -52,7 +52,8 @@ func TestATimelineWaitsForAFaultThatOverruns(t *testing.T) {
 	require.Equal(t, []ledger.Late{
 		{At: 8000, By: 8000, Why: "restart on target-1 at 3s was not over when target_password at 8s was due"},
 	}, folder.Facts.Late)
-	last := slices.MaxFunc(folder.Operations, func(a, b ledger.Operation) int { return cmp.Compare(a.At, b.At) }).At
+	plot := slices.DeleteFunc(folder.Operations, func(o ledger.Operation) bool { return o.Kind == ledger.KindAside })
+	last := slices.MaxFunc(plot, func(a, b ledger.Operation) int { return cmp.Compare(a.At, b.At) }).At
 	require.InDelta(t, 28_000+10_000/50, last-folder.Facts.Phases.LoadStart, 1000, "the second restart is over at 28 s, and has its traffic")
 	require.Contains(t, verdictOf(t, out, invariant.NameProof).Says, "up to 8s later than planned")
 }

@@ -210,7 +210,7 @@ func (p *admin) attached(ctx context.Context, l scenarios.Link, stub wire.Topic,
 		}
 		f.Links = append(f.Links, ledger.Link{
 			Parent: l.Parent, Child: l.Child, Remote: l.Remote, TargetTopic: l.Topic, TargetID: stub.Remote.TargetID, Epoch: stub.AttachEpoch,
-			Lanes: stub.Remote.Lanes, DelayMS: stub.FanoutDelayMS, StartOffsets: stub.AttachOffsets, AttachedAt: began,
+			Lanes: stub.Remote.Lanes, DelayMS: stub.FanoutDelayMS, StartOffsets: stub.AttachOffsets, AttachedAt: began, AnsweredAt: p.now(), From: l.From,
 		})
 	})
 	return nil

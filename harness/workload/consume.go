@@ -45,6 +45,7 @@ type Consuming struct {
 	Now    func() int64             // milliseconds since the run's start
 	Record func(ledger.Lease) error // called for each event, by several goroutines
 	Finish <-chan struct{}          // closed when the load is over: from then on all is acked at once
+	Stored <-chan struct{}          // closed when every record is in its topic; nil when that is so at Finish
 
 	order atomic.Int64 // of beginnings and ends of requests
 }
@@ -125,11 +126,12 @@ const (
 // run takes and settles until it is over, which it says.
 func (c *consumer) run(ctx context.Context) (over bool, err error) {
 	last := time.Now() // when a record was lent, or the load was not over
+	stored := false    // every record was in its topic when the last take began
 	for ctx.Err() == nil && err == nil {
-		finishing := c.finishing()
+		finishing := closed(c.Finish)
 		if !finishing {
 			last = time.Now()
-		} else if time.Since(last) > c.fleet.Lease+time.Second {
+		} else if stored && time.Since(last) > c.fleet.Lease+time.Second {
 			return true, nil
 		}
 		if err = c.settle(ctx, finishing); err != nil || len(c.held) >= mostHeld && !finishing && sleep(ctx, breath) {
@@ -137,6 +139,7 @@ func (c *consumer) run(ctx context.Context) (over bool, err error) {
 		}
 		var found int
 		asked := time.Now()
+		stored = c.Stored == nil || closed(c.Stored)
 		if found, err = c.take(ctx); found > 0 {
 			last = time.Now()
 		} else if time.Since(asked) < breath { // a node that does not answer
@@ -146,9 +149,9 @@ func (c *consumer) run(ctx context.Context) (over bool, err error) {
 	return false, err
 }
 
-func (c *consumer) finishing() bool {
+func closed(c <-chan struct{}) bool {
 	select {
-	case <-c.Finish:
+	case <-c:
 		return true
 	default:
 		return false
@@ -165,6 +168,11 @@ func (c *consumer) node() Lender {
 // take asks for records and decides what becomes of each.
 func (c *consumer) take(ctx context.Context) (found int, err error) {
 	wait := mostWait
+	if closed(c.Finish) {
+		wait = time.Second
+	} else if c.rnd.IntN(4) == 0 {
+		wait = breath // an impatient consumer shows a queue that stands still for a short time
+	}
 	for _, h := range c.held {
 		wait = min(wait, max(breath, time.Until(h.due))) // what is held is settled in time
 	}
@@ -174,6 +182,10 @@ func (c *consumer) take(ctx context.Context) (found int, err error) {
 	line := ledger.Lease{At: c.Now(), Began: c.order.Add(1), What: ledger.Lent, Node: n.Name(), Topic: c.fleet.Topic}
 	records := n.Take(ctx, c.fleet.Topic, c.fleet.Batch, wait)
 	line.Done, line.Ended = c.Now(), c.order.Add(1)
+	if len(records) == 0 {
+		line.What = ledger.Nothing
+		return 0, c.Record(line)
+	}
 	for _, r := range records {
 		line.Partition, line.Offset, line.ID, line.Payload = r.Partition, r.Offset, r.ID, r.Payload
 		if err = c.Record(line); err != nil {

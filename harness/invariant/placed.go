@@ -1,0 +1,42 @@
+package invariant
+
+import "narad.example/harness/ledger"
+
+// NamePlaced looks at where records lie in the source's topics, local children among them. A refused record lies nowhere, and no record in a topic
+// that it was not meant for. Where nothing happened to the source, each record lies there once and each key in one partition.
+const NamePlaced = "stored as answered"
+
+var placed = judge{
+	name:    NamePlaced,
+	promise: "a refused record is not stored; without trouble an accepted one is stored once, with the others of its key",
+	fails:   "a record was stored although it was refused or for another topic, or without any fault twice or apart from its key",
+	needs:   []string{ledger.FactsName, ledger.FaultsName, ledger.OperationsName, ledger.ParentName},
+	judge: func(s *ledger.Scenario, f *finding) {
+		records, seen, exact := numbersOf(s), tables[bool]{}, s.Facts.Virtual && steady(s)
+		homes, parents := map[[2]string]int{}, map[string]string{}
+		for _, c := range s.Facts.Children {
+			parents[c.Topic] = c.Parent
+		}
+		for r := range where(s.Parent, func(r *ledger.Stored) bool { return r.Gone == 0 }) {
+			o, again, key := records.made.Of(r.ID), seen.of(r.Topic).at(records.of(r.ID)), [2]string{r.Topic, r.Key}
+			home, known := homes[key]
+			switch {
+			case o == nil:
+			case rejected(o):
+				f.breaks(r.ID, "%s was refused with %d and is in %s", r.ID, o.Status, r.Topic)
+			case o.Topic != r.Topic && o.Topic != parents[r.Topic]:
+				f.breaks(r.ID, "%s was produced to %s and is in %s", r.ID, o.Topic, r.Topic)
+			case !exact:
+			case *again:
+				f.breaks(r.ID, "%s is twice in %s", r.ID, r.Topic)
+			case r.Key == "" || o.Partition != nil:
+			case !known:
+				homes[key] = r.Partition
+			case home != r.Partition:
+				f.breaks(r.ID, "%s is in partition %d of %s, and others of its key in %d", r.ID, r.Partition, r.Topic, home)
+			}
+			*again = true
+		}
+		f.looked = many(len(s.Parent), "record")
+	},
+}
