@@ -17,7 +17,7 @@ import (
 // How a fault waits for its move.
 const (
 	meetEvery = 10 * time.Millisecond // a move of a small partition takes some times that
-	meetLimit = 5 * time.Minute       // a node that joins gets its first partition after a minute
+	meetLimit = 5 * time.Minute       // uneven shares are balanced after a minute
 )
 
 // met is the move that a fault meets.

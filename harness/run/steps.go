@@ -66,9 +66,9 @@ func (p *admin) do(ctx context.Context, field string, st scenarios.Step) {
 
 func stepLimit(action string) time.Duration {
 	switch action {
-	case "attach", "detach", "resume", "test", "move":
+	case "attach", "detach", "resume", "test":
 		return attachLimit
-	case "join", "decommission":
+	case "join", "decommission", "move":
 		return memberLimit
 	}
 	return callLimit

@@ -101,6 +101,7 @@ func (s *step) shownNow(ctx context.Context) []ledger.Look {
 	if entry, _ := s.entry(ctx, s.link.Parent, s.link.Child); entry != nil {
 		got = entryWords(entry, time.Now())
 	}
+	s.placement(ctx, got)
 	var samples []ledger.Sample
 	for _, one := range s.sampler.lookAtNodes(ctx) {
 		if strings.HasPrefix(one.Node, "source-") && !one.Silent {

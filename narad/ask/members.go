@@ -168,14 +168,10 @@ func noStatus(node string, err error) string {
 }
 
 func (h *Here) nodeStatus(context.Context, struct{}) (*wire.NodeStatus, error) {
-	aside, err := h.Moves.Quarantine()
-	if err != nil {
-		return nil, wire.Refuse(wire.Internal, "the data folder cannot be listed: %v", err)
-	}
 	record, _ := h.Meta.Member(h.ID)
 	return &wire.NodeStatus{
 		Node: h.ID, Draining: record.Draining(), ProduceInFlight: h.Ingress.InFlight(), DispatchBacklog: h.Ingress.BacklogTotal(),
-		Quarantine: aside, Moves: h.Moves.Workers(),
+		Quarantine: h.Moves.Quarantine(), Moves: h.Moves.Workers(),
 	}, nil
 }
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -10,8 +11,8 @@ import (
 	"narad.example/narad/wire"
 )
 
-// BalanceAfter is how long a member must have had less than its share before partitions move to it: a cluster that is being built, or a
-// node that is away for a moment, moves nothing.
+// BalanceAfter is how long a member must have had less than its share before partitions move to it, so that topics which are still being made,
+// or a node that is away for a moment, move nothing. A new member does not wait.
 const BalanceAfter = time.Minute
 
 // ControllerMeta is what the controller needs of the metadata; *meta.Store is one.
@@ -31,7 +32,7 @@ type ControllerMeta interface {
 
 // Controller begins and ends the moves of partitions, gives new members their vote and brings decommissions to their end, on whichever node
 // leads. It looks each HeartbeatInterval, since that is when somebody may count as dead, which nothing announces, and whenever the
-// metadata change while a member drains.
+// metadata change while a member is new or drains, or a partition moves.
 type Controller struct {
 	Meta    ControllerMeta
 	Node    string // this one
@@ -42,6 +43,8 @@ type Controller struct {
 	passed uint64    // the term of this node's lead in which its replica held all that was committed before
 	uneven time.Time // since when members differ by more than they should; zero when they do not
 	tried  attempts
+	known  []string // the members at the last look
+	grown  bool     // a member has come, and the shares have not been even since; followers keep track too, for when they lead
 
 	mu      sync.Mutex // guards the rest
 	blocked map[string][]wire.Reason
@@ -62,6 +65,7 @@ func (c *Controller) Run(ctx context.Context) error {
 		case !c.Meta.IsLeader():
 			c.uneven, c.tried = time.Time{}, attempts{}
 			c.show(nil)
+			c.follow()
 		case c.current(ctx):
 			c.look(ctx, time.Now())
 		}
@@ -93,7 +97,8 @@ func (c *Controller) rest(ctx context.Context, changed <-chan struct{}) {
 		select {
 		case <-changed:
 			changed = c.Meta.Changed()
-			if c.Meta.IsLeader() && len(c.live(c.Meta.Members(), true)) > 0 {
+			members := c.Meta.Members()
+			if c.Meta.IsLeader() && (len(members) != len(c.known) || len(c.tried.underway) > 0 || len(c.live(members, true)) > 0) {
 				return
 			}
 		case <-tick:
@@ -113,40 +118,68 @@ func (c *Controller) show(blocked map[string][]wire.Reason) {
 // look proposes what is to be done now. What is not proposed, or refused since the state moved, the next look finds again.
 func (c *Controller) look(ctx context.Context, now time.Time) {
 	topics, members := c.Meta.Topics(), c.Meta.Members()
-	c.tried.watch(topics, now)
-	for _, e := range hopeless(topics, c.Dead, c.refuses(members)) {
+	c.welcome(members)
+	c.tried.watch(topics, now, c.Dead)
+	for _, e := range hopeless(topics, c.refuses(members)) {
 		c.Logger.Warn("a move is ended, one of its nodes is dead or leaves", slog.String("topic_id", e.TopicID), slog.Int("partition", e.Partition))
 		c.tried.excuse(e)
 		c.propose(ctx, e)
 	}
 	c.retire(ctx, topics, members)
 	c.promote(ctx, members)
-	s := newSpread(topics, c.live(members, false), c.tried.waits)
+	s := newSpread(topics, c.live(members, false), c.Dead, c.tried.waits)
 	c.start(ctx, "a partition moves away from a member that is being decommissioned", s.evacuate(c.live(members, true)))
-	c.balance(ctx, now, topics, s.even())
+	c.balance(ctx, now, s)
 }
 
-// balance starts moves that make the shares even, once they have been uneven for BalanceAfter.
-func (c *Controller) balance(ctx context.Context, now time.Time, topics []meta.Topic, starts []meta.StartMove) {
+// welcome notices new members.
+func (c *Controller) welcome(members []meta.Member) {
+	known := make([]string, len(members))
+	for i, m := range members {
+		known[i] = m.ID
+		c.grown = c.grown || len(c.known) > 0 && !slices.Contains(c.known, m.ID)
+	}
+	c.known = known
+}
+
+// follow keeps track, on a node that does not lead, of whether a new member still waits for its share.
+func (c *Controller) follow() {
+	members := c.Meta.Members()
+	if c.welcome(members); c.grown {
+		s := newSpread(c.Meta.Topics(), c.live(members, false), c.Dead, c.tried.waits)
+		c.grown = s.room < MostMoves || len(s.even()) > 0
+	}
+}
+
+// balance starts moves that make the shares even, and then those that separate children from their parents: at once after a member has come, else
+// when they have been wanted for BalanceAfter.
+func (c *Controller) balance(ctx context.Context, now time.Time, s *spread) {
+	even := s.even()
+	var apart []meta.StartMove
+	if s.room == MostMoves {
+		apart = s.separate()
+	}
 	switch {
-	case len(starts) == 0:
-		if !anyMoves(topics) {
-			c.uneven = time.Time{}
-		}
-		return
-	case c.uneven.IsZero():
+	case s.room == MostMoves:
+		c.uneven, c.grown = time.Time{}, false
+	case c.uneven.IsZero() && len(even)+len(apart) > 0:
 		c.uneven = now
 	}
-	if now.Sub(c.uneven) >= BalanceAfter {
-		c.start(ctx, "a partition moves to a member that has less", starts)
+	if c.grown || now.Sub(c.uneven) >= BalanceAfter {
+		c.start(ctx, "a partition moves to a member that has less", even)
+		c.start(ctx, "a partition moves so that a child lies apart from its parent", apart)
 	}
 }
 
+// start begins moves. While a member does not know AddMove that entry is held back, and each node gives one partition at a time.
 func (c *Controller) start(ctx context.Context, why string, starts []meta.StartMove) {
 	for _, e := range starts {
-		c.Logger.Info(why, slog.String("topic_id", e.TopicID), slog.Int("partition", e.Partition),
-			slog.String("from", e.From), slog.String("to", e.To))
-		if c.propose(ctx, e) {
+		var entry meta.Entry = e
+		if c.tried.gives(e.From) {
+			entry = meta.AddMove(e)
+		}
+		if c.propose(ctx, entry) {
+			c.Logger.Info(why, slog.String("topic_id", e.TopicID), slog.Int("partition", e.Partition), slog.String("from", e.From), slog.String("to", e.To))
 			c.tried.begun(e)
 		}
 	}
@@ -183,22 +216,13 @@ func (c *Controller) refuses(members []meta.Member) func(node string) bool {
 	return func(node string) bool { return drains[node] || c.Dead(node) }
 }
 
-func anyMoves(topics []meta.Topic) bool {
-	for i := range topics {
-		if len(topics[i].Moves) > 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// hopeless lists the moves that a dead source, or a target that is dead or drains, keeps from their end. Partitions of a dead node stay where
-// their data is.
-func hopeless(topics []meta.Topic, dead, refuses func(string) bool) (ends []meta.EndMove) {
+// hopeless lists the moves whose target is dead or drains. A move whose source is dead is the target's to end: it alone knows whether its copy is
+// complete.
+func hopeless(topics []meta.Topic, refuses func(string) bool) (ends []meta.EndMove) {
 	for i := range topics {
 		t := &topics[i]
 		for _, mv := range t.Moves {
-			if refuses(mv.To) || dead(t.NodeOf(mv.Partition)) {
+			if refuses(mv.To) {
 				ends = append(ends, meta.EndMove{TopicID: t.ID, Partition: mv.Partition, MoveID: mv.ID})
 			}
 		}

@@ -43,6 +43,16 @@ func (l leading) Barrier(ctx context.Context) error {
 	return nil
 }
 
+// Propose holds an AddMove back while a member is older, as the store does.
+func (l leading) Propose(ctx context.Context, e meta.Entry) (uint64, error) {
+	for _, m := range l.Members() {
+		if e.Type() == meta.TypeAddMove && m.Applies < e.Type() {
+			return 0, meta.OldRelease(m.ID)
+		}
+	}
+	return l.replica.Propose(ctx, e)
+}
+
 func (l leading) Term() uint64 { return 1 }
 
 func (l leading) IsLeader() bool         { return *l.lead != "" }
@@ -81,6 +91,7 @@ type stage struct {
 	now  time.Time
 }
 
+// newStage makes members of an older release, which give one partition at a time until upgrade.
 func newStage(t *testing.T, members ...string) *stage {
 	lead := members[0]
 	s := &stage{
@@ -109,6 +120,12 @@ func (s *stage) join(id string, waits bool) {
 	s.t.Helper()
 	*s.meta.raft = append(*s.meta.raft, meta.Server{ID: id, Addr: id + ":1", Waits: waits})
 	s.do(meta.PutMember{Member: meta.Member{ID: id}})
+}
+
+func (s *stage) upgrade() {
+	for _, m := range s.meta.Members() {
+		s.do(meta.PutMember{Member: meta.Member{ID: m.ID, Applies: meta.NewestType}})
+	}
 }
 
 func (s *stage) do(e meta.Entry) {
@@ -157,39 +174,40 @@ func (s *stage) loads() map[string]int {
 	return out
 }
 
-// A member that joined gets its fair share after a minute, one partition at a time from each node, spread over the topics; then all rest.
+// A member that joined gets its fair share at once, eight partitions at a time, spread over the topics; then all rest. A leader that was a follower
+// when it joined does not wait either.
 //
 // covers: cluster-heals
 func TestANewMemberGetsItsShare(t *testing.T) {
 	s := newStage(t, "a", "b")
-	for i := range 3 {
-		s.topic(fmt.Sprint("t", i), "a", "b", "a", "b")
+	for i := range 6 {
+		s.topic(fmt.Sprint("t", i), "a", "b", "a", "b", "a", "b")
 	}
+	s.c.follow()
+	s.join("c", true)
+	s.c.follow()
 	s.look(0)
-	s.look(time.Hour)
-	require.Empty(t, s.moves(), "nothing is uneven")
-	s.do(meta.PutMember{Member: meta.Member{ID: "c"}})
-	s.look(0)
-	s.look(59 * time.Second)
-	require.Empty(t, s.moves(), "a minute is not over")
-	s.look(time.Second)
-	require.Equal(t, []string{"t0/2 a>c", "t1/3 b>c"}, s.moves())
-	s.look(time.Second)
-	require.Len(t, s.moves(), 2, "one at a time from each node")
-	s.arrive()
-	s.look(time.Second)
-	require.Len(t, s.moves(), 2, "no minute between two")
-	s.arrive()
-	require.Equal(t, map[string]int{"a": 4, "b": 4, "c": 4}, s.loads())
-	s.look(time.Second)
-	s.look(time.Hour)
-	require.Empty(t, s.moves())
+	require.Len(t, s.moves(), 2, "one from each node while a member is older")
+	s.upgrade()
+	for _, want := range []int{8, 4, 0} {
+		s.look(0)
+		s.look(0)
+		require.Len(t, s.moves(), want)
+		s.arrive()
+	}
+	require.Equal(t, map[string]int{"a": 12, "b": 12, "c": 12}, s.loads())
 	for _, topic := range s.meta.Topics() {
 		require.Contains(t, topic.Nodes, "c", "spread over the topics")
 	}
+	s.topic("lopsided", "a", "a", "a")
+	s.look(0)
+	s.look(BalanceAfter - time.Second)
+	require.Empty(t, s.moves(), "without a new member the minute holds")
+	s.look(time.Second)
+	require.Len(t, s.moves(), 2)
 }
 
-// A dead node keeps its partitions and gets none; a move from or to it is ended.
+// A dead node keeps its partitions and gets none; a move to it is ended, one from it is left to its target.
 //
 // covers: cluster-heals
 func TestTheDeadMoveNothing(t *testing.T) {
@@ -214,6 +232,9 @@ func TestTheDeadMoveNothing(t *testing.T) {
 	require.Len(t, s.moves(), 1)
 	s.dead["a"] = true
 	s.look(time.Second)
-	require.NotContains(t, s.moves(), "t/2 a>c", "its source is dead")
+	require.Contains(t, s.moves(), "t/2 a>c", "the target may take it over")
+	s.giveUp()
+	s.look(time.Second)
+	require.False(t, s.c.tried.waits("id-t", 2), "it is no fault of the partition")
 	require.Equal(t, 3, s.loads()["a"], "its partitions stay")
 }

@@ -5,13 +5,13 @@
 // proposes are the state's own (package meta), which has the last word. Remote children are package link's: what would touch one
 // here is refused with 409 and asks to retry.
 //
-// New partitions go to the members in turn, without those that count as dead. Who is dead the leader knows from heartbeats and tells in
-// its answers to them.
+// New partitions go to the members in turn, without those that count as dead, a child's apart from its parent's. Who is dead the
+// leader knows from heartbeats and tells in its answers to them.
 //
 // A node comes and goes in steps, each of which stands in Raft or in the metadata, so that whoever leads goes on with it:
 //
 //	joins:  Joiner asks -> AddServer (follows the log) -> Registrar's record -> Promote (at most five vote) -> its share of partitions
-//	leaves: DrainMember begin (no partition, no produce) -> moves, one at a time -> its ingress says empty -> DrainMember leave
+//	leaves: DrainMember begin (no partition, no produce) -> moves -> its ingress says empty -> DrainMember leave
 //	        -> RemoveServer -> RemoveMember
 //
 // A decommission has an ID. The count of the ingress is asked for under it, and the leave names it: between a cancel and another begin the

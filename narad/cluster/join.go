@@ -55,12 +55,29 @@ func HandleJoin(m AdmissionMeta) peer.Handler {
 	}
 }
 
+// Admission lets nodes in and counts that as their first heartbeat: else a new member would be dead until its next one.
+type Admission struct {
+	AdmissionMeta
+	Beats *Heartbeats
+}
+
+// AddServer lets a node follow the log.
+func (a Admission) AddServer(ctx context.Context, id, addr string) error {
+	err := a.AdmissionMeta.AddServer(ctx, id, addr)
+	if err == nil && a.Beats.turn() {
+		a.Beats.mu.Lock()
+		defer a.Beats.mu.Unlock()
+		a.Beats.heard[id] = time.Now()
+	}
+	return err
+}
+
 // JoinerMeta is what a node that waits to be let in needs of its replica; *meta.Store is one.
 type JoinerMeta interface {
 	Servers() []meta.Server
 }
 
-// Joiner lets a node that has no state, and is not one of the first members, into the cluster of its peers. Until it is in it is not ready.
+// Joiner lets a node that has no state, and makes no cluster, into the cluster of its peers. Until it is in it is not ready.
 type Joiner struct {
 	Meta   JoinerMeta
 	Call   func(ctx context.Context, addr, op string, body []byte) ([]byte, error)
@@ -77,13 +94,9 @@ const (
 
 // Run asks until the replica shows this node among the servers, or ctx ends. It returns nil.
 func (j *Joiner) Run(ctx context.Context) error {
-	body, err := json.Marshal(joining{j.ID, j.Addr})
-	if err != nil {
-		return err
-	}
 	said := ""
 	for ctx.Err() == nil && !slices.ContainsFunc(j.Meta.Servers(), func(s meta.Server) bool { return s.ID == j.ID }) {
-		err := j.ask(ctx, body)
+		err := j.Ask(ctx)
 		if err == nil {
 			err = fmt.Errorf("%w: %s", errNotReached, j.Addr)
 		}
@@ -101,8 +114,12 @@ var (
 	errNotReached  = errors.New("the leader let it in and is now to reach it, at the address that cluster.peers or cluster.advertise_addr gives")
 )
 
-// ask goes to each peer and to the leader that one names, until one lets this node in.
-func (j *Joiner) ask(ctx context.Context, body []byte) error {
+// Ask goes to each peer and to the leader that one names, until one lets this node in.
+func (j *Joiner) Ask(ctx context.Context) error {
+	body, err := json.Marshal(joining{j.ID, j.Addr})
+	if err != nil {
+		return err
+	}
 	trouble := errNoPeerLeads
 	for _, addr := range j.Peers {
 		a, err := j.call(ctx, addr, body)

@@ -63,6 +63,8 @@ type Meeting struct {
 	Folder meta.Folder
 	Dir    string // of the folder, for errors
 	First  bool   // it is one of cluster.initial_members
+
+	Outside bool // Ask has found a cluster that runs without this node: it is to make none, and asks to be let in
 }
 
 const meetWait = 2 * time.Second
@@ -78,6 +80,7 @@ func (m *Meeting) Ask(ctx context.Context) error {
 		if err := m.against(list[i], a); err != nil {
 			return err
 		}
+		m.Outside = m.Outside || a.Cluster != "" && a.Addr == ""
 	}
 	return nil
 }
@@ -163,11 +166,8 @@ func (m *Meeting) against(of asked, a answered) error {
 			"bring this node's own folder back, or name an empty one: %w", m.Dir, of.id, a.err)
 	case a.Node == m.ID:
 		return fmt.Errorf("setting cluster.node_id: a node %s runs already and answers at %s: choose another ID, or stop that one", m.ID, of.addr)
-	case !m.Folder.Fresh || !m.First || a.Cluster == "":
+	case !m.Folder.Fresh || !m.First || a.Cluster == "" || a.Addr == "":
 		return nil // it makes no cluster, or nobody answered
-	case a.Addr == "":
-		return fmt.Errorf("setting cluster.initial_members: node %s is of a cluster that runs already and does not have node %s: "+
-			"name the members that made it, without this node, which then asks to be let in", of.id, m.ID)
 	case a.Addr != m.Raft:
 		return fmt.Errorf("setting cluster.node_id: node %s of the cluster is at %s and this one would be at %s: "+
 			"choose another ID, or see cluster.peers and cluster.advertise_addr", m.ID, a.Addr, m.Raft)

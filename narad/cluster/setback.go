@@ -26,8 +26,8 @@ type attempts struct {
 	back     map[spot]time.Time // until when
 }
 
-// watch takes the state of a look.
-func (a *attempts) watch(topics []meta.Topic, now time.Time) {
+// watch takes the state of a look. A move that ends while its source is dead is no fault of the partition.
+func (a *attempts) watch(topics []meta.Topic, now time.Time, dead func(string) bool) {
 	underway, back := map[spot]attempt{}, map[spot]time.Time{}
 	for i := range topics {
 		t := &topics[i]
@@ -39,7 +39,7 @@ func (a *attempts) watch(topics []meta.Topic, now time.Time) {
 			}
 			was, did := a.underway[at]
 			switch until := a.back[at]; {
-			case did && was.owner == owner && was.id != mv.ID:
+			case did && was.owner == owner && was.id != mv.ID && !dead(owner):
 				back[at] = now.Add(SetBack)
 			case now.Before(until):
 				back[at] = until
@@ -52,6 +52,16 @@ func (a *attempts) watch(topics []meta.Topic, now time.Time) {
 // begun takes a move that this node has begun since the look.
 func (a *attempts) begun(e meta.StartMove) {
 	a.underway[spot{e.TopicID, e.Partition}] = attempt{e.MoveID, e.From}
+}
+
+// gives tells whether a node has a partition on its way out.
+func (a *attempts) gives(node string) bool {
+	for _, mv := range a.underway {
+		if mv.owner == node {
+			return true
+		}
+	}
+	return false
 }
 
 // excuse forgets a move that this node ends itself, for what is no fault of the partition.

@@ -69,7 +69,7 @@ func (t *Topics) Create(ctx context.Context, actor string, req wire.CreateTopic)
 		return wire.Topic{}, p
 	}
 	n.ID, n.CreatedAt, n.Owner = meta.NewID(), time.Now().Unix(), actor
-	n.Nodes = assign(t.owners(), n.ID, 0, n.Partitions)
+	n.Nodes = t.assign(&n, 0, n.Partitions)
 	e := meta.CreateTopic{Topic: n}
 	if parent != nil {
 		if _, taken := t.o.Meta.Topic(n.Name); taken {
@@ -137,7 +137,7 @@ func (t *Topics) Alter(ctx context.Context, name string, req wire.AlterTopic) (w
 		return wire.TopicDetail{}, p
 	}
 	if e.Partitions != nil && !old.IsStub() {
-		e.Nodes = assign(t.owners(), old.ID, old.Partitions, *e.Partitions)
+		e.Nodes = t.assign(&old, old.Partitions, *e.Partitions)
 	}
 	entry, err := t.altered(ctx, &old, e, req)
 	if err != nil {

@@ -63,7 +63,9 @@ func apply(t tx, e Entry) error {
 	case PutMember:
 		p = putMember(t, e)
 	case StartMove:
-		p = startMove(t, e)
+		p = startMove(t, e, true)
+	case AddMove:
+		p = startMove(t, StartMove(e), false)
 	case ClaimMove:
 		p = claimMove(t, e)
 	case FlipMove:

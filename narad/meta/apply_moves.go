@@ -17,6 +17,10 @@ type StartMove struct {
 	MoveID    string `json:"move_id"`
 }
 
+// AddMove is a StartMove beside other moves from the same node. It is a type of its own because older members, and logs that are replayed, refuse
+// such a StartMove.
+type AddMove StartMove
+
 // ClaimMove replaces the attempt of a move, as a compare-and-set: by a fresh one, which alone may flip then, or by none. A flip of an
 // earlier attempt is refused from then on, however late it comes.
 type ClaimMove struct {
@@ -46,6 +50,9 @@ type EndMove struct {
 // Type returns TypeStartMove.
 func (StartMove) Type() EntryType { return TypeStartMove }
 
+// Type returns TypeAddMove.
+func (AddMove) Type() EntryType { return TypeAddMove }
+
 // Type returns TypeClaimMove.
 func (ClaimMove) Type() EntryType { return TypeClaimMove }
 
@@ -55,7 +62,7 @@ func (FlipMove) Type() EntryType { return TypeFlipMove }
 // Type returns TypeEndMove.
 func (EndMove) Type() EntryType { return TypeEndMove }
 
-func startMove(t tx, e StartMove) *wire.Problem {
+func startMove(t tx, e StartMove, alone bool) *wire.Problem {
 	topic := t.topicID(e.TopicID)
 	switch {
 	case topic == nil:
@@ -72,7 +79,7 @@ func startMove(t tx, e StartMove) *wire.Problem {
 	}
 	for _, other := range rows[Topic](t.txn, tableTopics, indexKey) {
 		for _, m := range other.Moves {
-			if other.NodeOf(m.Partition) == e.From {
+			if alone && other.NodeOf(m.Partition) == e.From {
 				return wire.Refuse(wire.Conflict, "node %s has a partition on its way out already", e.From)
 			}
 		}

@@ -47,6 +47,8 @@ func Decode(b []byte) (Entry, error) {
 		return decode[PutMember](body)
 	case TypeStartMove:
 		return decode[StartMove](body)
+	case TypeAddMove:
+		return decode[AddMove](body)
 	case TypeClaimMove:
 		return decode[ClaimMove](body)
 	case TypeFlipMove:

@@ -27,7 +27,8 @@ const (
 	TypeUpdateRemote EntryType = 37 // pause, resume, accept target, skip, detach of a remote child
 	TypeNameCluster  EntryType = 38
 	TypePutSchema    EntryType = 39
-	NewestType                 = TypePutSchema
+	TypeAddMove      EntryType = 40
+	NewestType                 = TypeAddMove
 	NewestOfRemotes            = TypeUpdateRemote  // what a member must apply before a remote is written
 	NewestOlder                = TypePutRemote - 1 // the newest that a release before remotes applies
 )

@@ -13,9 +13,8 @@ const (
 	roomBytes = readBytes + readBytes/128 // memory for an answer, its head included
 )
 
-// copy reads from the source until it has no more, and returns how many records came. While one run of records is imported the next ones are on
-// their way.
-func (in *incoming) copy(ctx context.Context) (records int, err error) {
+// copy reads from the source until it has no more. While one run of records is imported the next ones are on their way.
+func (in *incoming) copy(ctx context.Context) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	r := &reader{in: in, next: in.part.HighWatermark()}
 	defer func() {
@@ -26,21 +25,20 @@ func (in *incoming) copy(ctx context.Context) (records int, err error) {
 		q := r.take(ctx)
 		switch {
 		case problemClass(q.err) == classTrimmed:
-			return records, errScratch
+			return errScratch
 		case q.err != nil:
-			return records, q.err
+			return q.err
 		}
 		if err = in.part.Import(ctx, &q.run); err != nil {
-			return records, in.spoilt(err)
+			return in.spoilt(err)
 		}
 		in.show(func(w *wire.MoveWorker) { w.CopiedBytes, w.Blocked = w.CopiedBytes+int64(len(q.run.Frames)), "" })
 		r.free(q)
-		records += q.run.Records
 		if high := in.part.HighWatermark(); high > in.best {
 			in.best, in.stuck = high, time.Time{}
 		}
 		if q.run.Records == 0 || q.run.Next() >= q.High {
-			return records, nil
+			return nil
 		}
 	}
 }

@@ -90,6 +90,7 @@ type Options struct {
 	Leader    Leader
 	Store     *partition.Store
 	FS        vfs.FS
+	DataDir   string // where Quarantine looks
 	Cursors   Cursors
 	Consumers Consumers
 	Caller    Caller

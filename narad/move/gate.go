@@ -28,7 +28,7 @@ type freeze struct {
 	attempt     string
 	token       string    // of the target's last freeze; empty for one of before a restart
 	until       time.Time // then the source acts by itself
-	settled     bool      // nothing writes any more, the files are on the disk
+	settled     bool      // what was to end has ended, and high is known
 	fenced      bool      // thaws by the metadata alone
 	thawing     bool      // the token is void
 	withdrawing bool      // a proposal is under way

@@ -30,14 +30,22 @@ type ask struct {
 	Attempt   string `json:"attempt"`
 	Applied   uint64 `json:"applied"`           // the source answers once it has applied this
 	Token     string `json:"token,omitempty"`   // of the freeze
+	Seal      bool   `json:"seal,omitempty"`    // MoveFreeze: fenced at once, and the cursors go on; an older source freezes as ever
 	From      int64  `json:"from,omitempty"`    // MoveRead: the first offset; below 0 asks for the bounds alone
 	Records   int    `json:"records,omitempty"` // MoveRead: at most so many; 0 leaves it to the source
 }
 
-// bounds are what the source holds. They are the answer to MoveFreeze and MoveFence.
+// bounds are what the source holds. They are the answer to MoveFence.
 type bounds struct {
 	Oldest int64 `json:"oldest"`
 	High   int64 `json:"high"`
+}
+
+// freezeAnswer is the answer to MoveFreeze.
+type freezeAnswer struct {
+	bounds
+	Sealed bool   `json:"sealed,omitempty"` // High stays as long as the attempt does; an older source makes no such promise
+	Files  []file `json:"files,omitempty"`  // as they were then
 }
 
 // readHead stands before the records in an answer of MoveRead.

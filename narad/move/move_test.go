@@ -140,7 +140,7 @@ func TestAnAmbiguousFlip(t *testing.T) {
 	})
 }
 
-// A target that dies leaves a partition that serves again: by the clock before the fence, by the leader's word behind it.
+// A target that dies and has not sealed leaves a partition that serves again: by the clock before the fence, by the leader's word behind it.
 //
 // covers: cluster-heals, cursor-moves-along
 func TestATargetThatDies(t *testing.T) {
@@ -150,7 +150,7 @@ func TestATargetThatDies(t *testing.T) {
 				a, b := r.nodes["a"], r.nodes["b"]
 				r.fill(records(0, 10))
 				met := b.stopAt(s)
-				r.lost = []string{"last"}
+				r.lost, r.older = []string{"last"}, true
 				r.begin()
 				<-met
 				b.kill()

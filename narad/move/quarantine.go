@@ -1,7 +1,6 @@
 package move
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -33,44 +32,31 @@ func (in *incoming) setAside() error {
 	return o.FS.SyncDir(filepath.Dir(dir))
 }
 
-// Quarantine lists what was set aside of this node's partitions. It looks at the disk, since an operator may delete any of it.
-func (m *Moves) Quarantine() (wire.Quarantine, error) {
+// Quarantine lists what was set aside in the data folder. It looks at the disk, since an operator may delete any of it.
+func (m *Moves) Quarantine() wire.Quarantine {
 	q := wire.Quarantine{List: []wire.QuarantinedCopy{}}
-	ids, err := m.o.Store.Topics()
-	for _, id := range ids {
-		err = errors.Join(err, findAside(m.o.FS, filepath.Dir(m.o.Store.Dir(id, 0)), &q))
-	}
-	return q, err
+	findAside(m.o.FS, m.o.DataDir, &q)
+	return q
 }
 
-func findAside(disk vfs.FS, dir string, q *wire.Quarantine) error {
-	entries, err := disk.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
+func findAside(disk vfs.FS, dir string, q *wire.Quarantine) {
+	entries, _ := disk.ReadDir(dir) // a folder that has just gone, or is not the node's own, holds nothing
 	for _, e := range entries {
-		switch path := filepath.Join(dir, e.Name()); {
-		case strings.Contains(e.Name(), asideMark), strings.Contains(e.Name(), tornMark):
-			size := sizeOf(disk, path)
-			q.Bytes += size
-			if q.Copies++; q.Copies <= mostListed {
-				q.List = append(q.List, wire.QuarantinedCopy{Path: path, Bytes: size})
+		found := wire.QuarantinedCopy{Path: filepath.Join(dir, e.Name())}
+		if !strings.Contains(e.Name(), asideMark) && !strings.Contains(e.Name(), tornMark) {
+			if e.IsDir() {
+				findAside(disk, found.Path, q)
 			}
-		case e.IsDir():
-			err = errors.Join(err, findAside(disk, path, q))
+			continue
+		}
+		if e.IsDir() {
+			vfs.Walk(disk, found.Path, func(file fs.FileInfo) { found.Bytes += file.Size() })
+		} else if file, err := disk.Stat(found.Path); err == nil {
+			found.Bytes = file.Size()
+		}
+		q.Bytes += found.Bytes
+		if q.Copies++; q.Copies <= mostListed {
+			q.List = append(q.List, found)
 		}
 	}
-	return err
-}
-
-// sizeOf is the size of a file, or of all in a folder.
-func sizeOf(disk vfs.FS, path string) (size int64) {
-	if info, err := disk.Stat(path); err == nil && !info.IsDir() {
-		return info.Size()
-	}
-	entries, _ := disk.ReadDir(path) // what is being deleted counts for nothing
-	for _, e := range entries {
-		size += sizeOf(disk, filepath.Join(path, e.Name()))
-	}
-	return size
 }

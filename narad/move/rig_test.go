@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,6 +40,9 @@ type rig struct {
 	lost  []string   // what becomes of the next flips: "applied", "last", "dropped" or "held"; all are answered as unknown, "late" once nobody waits any more
 	held  []meta.Entry
 	flips int
+
+	older  bool        // the nodes know no seal; set before a move begins
+	parted atomic.Bool // a reaches nobody, and nobody reaches it
 }
 
 // unit is one node.
@@ -102,6 +106,9 @@ func (r *rig) Propose(ctx context.Context, e meta.Entry) (uint64, error) {
 	if r.away || ctx.Err() != nil {
 		return 0, errNobody
 	}
+	if claim, ok := e.(meta.ClaimMove); ok && claim.Attempt == "" && r.parted.Load() {
+		return 0, errNobody
+	}
 	_, flip := e.(meta.FlipMove)
 	if flip {
 		r.flips++
@@ -151,8 +158,11 @@ func (r *rig) leader(there bool) {
 // Call reaches a node that runs.
 func (r *rig) Call(ctx context.Context, node, op string, body, room []byte, limit time.Duration) ([]byte, error) {
 	u := r.nodes[node]
-	if u.moves == nil || ctx.Err() != nil {
+	if u.moves == nil || ctx.Err() != nil || r.parted.Load() {
 		return nil, errNotThere
+	}
+	if r.older {
+		body = bytes.Replace(body, []byte(`"seal"`), []byte(`"unknown"`), 1)
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -173,7 +183,7 @@ func (u *unit) start() {
 	u.store = partition.NewStore(partition.StoreOptions{FS: u.disk, Dir: "/topics"})
 	u.moves = New(Options{
 		NodeID: u.id, State: u.r.state, Leader: u.r, Store: u.store, FS: u.disk, Cursors: cursors{u}, Consumers: consumers{u},
-		Caller: u.r, Logger: slog.New(slog.NewTextHandler(u, nil)), At: u.at,
+		Caller: u.r, Logger: slog.New(slog.NewTextHandler(u, nil)), At: u.at, DataDir: "/topics",
 	})
 	u.moves.Begin()
 	m, done := u.moves, u.done

@@ -142,7 +142,8 @@ func (m *Moves) renew(at place, token string) error {
 	return nil
 }
 
-// serveFreeze closes the gate, waits for the commits under way, ends the cursors and saves the consumers' frontier.
+// serveFreeze closes the gate, waits for the commits under way, ends the cursors and saves the consumers' frontier. A seal leaves the
+// cursors, which may take seconds to end.
 func (m *Moves) serveFreeze(ctx context.Context, q ask, at place) ([]byte, error) {
 	m.mu.Lock()
 	g := m.gate(at)
@@ -154,19 +155,22 @@ func (m *Moves) serveFreeze(ctx context.Context, q ask, at place) ([]byte, error
 		return nil, ctx.Err()
 	}
 	m.mu.Lock()
-	if f := g.frozen; m.jobs[at] != nil || f != nil && (f.fenced || f.thawing || f.attempt != q.Attempt) {
+	was := g.frozen
+	if m.jobs[at] != nil || was != nil && (was.fenced && was.token != q.Token || was.thawing || was.withdrawing || was.attempt != q.Attempt) {
 		m.mu.Unlock()
 		return nil, behind("an earlier freeze of the partition has not ended yet")
 	}
-	f := &freeze{attempt: q.Attempt, token: q.Token, until: time.Now().Add(FreezeTTL)}
+	f := &freeze{attempt: q.Attempt, token: q.Token, until: time.Now().Add(FreezeTTL), fenced: q.Seal || was != nil && was.fenced}
 	g.frozen = f
 	m.mu.Unlock()
 	m.again() // the loop watches over it
 	if err := m.quiet(ctx, g); err != nil {
 		return nil, err
 	}
-	if err := m.o.Cursors.Hold(ctx, at.topicID, at.partition); err != nil {
-		return nil, err
+	if !q.Seal {
+		if err := m.o.Cursors.Hold(ctx, at.topicID, at.partition); err != nil {
+			return nil, err
+		}
 	}
 	if err := m.o.Consumers.Hold(at.topicID, at.partition); err != nil {
 		return nil, fmt.Errorf("save the consumers' frontier: %w", err)
@@ -178,21 +182,38 @@ func (m *Moves) serveFreeze(ctx context.Context, q ask, at place) ([]byte, error
 	m.mu.Lock()
 	f.settled, f.high, f.until = true, b.High, time.Now().Add(FreezeTTL)
 	m.mu.Unlock()
-	m.o.Logger.Info("a partition is frozen for its move", slog.String("topic_id", at.topicID), slog.Int("partition", at.partition))
-	return json.Marshal(b)
+	if was == nil {
+		m.o.Logger.Info("a partition is frozen for its move", slog.String("topic_id", at.topicID), slog.Int("partition", at.partition))
+	}
+	files, err := m.readFiles(at)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(freezeAnswer{b, q.Seal, files})
 }
 
-// serveFiles reads the files that travel with the partition. Nobody writes them while it is frozen.
+// serveFiles answers with the files as they stay: nobody writes them while the partition is frozen.
 func (m *Moves) serveFiles(_ context.Context, q ask, at place) ([]byte, error) {
 	if err := m.renew(at, q.Token); err != nil {
 		return nil, err
 	}
+	files, err := m.readFiles(at)
+	if err != nil {
+		return nil, err
+	}
+	if err = m.renew(at, q.Token); err != nil { // it did not thaw while they were read
+		return nil, err
+	}
+	return json.Marshal(filesAnswer{files})
+}
+
+// readFiles reads the files that travel with the partition. One that is being written reads as a crash would leave it.
+func (m *Moves) readFiles(at place) (files []file, err error) {
 	dir := m.o.Store.Dir(at.topicID, at.partition)
 	list, err := m.o.FS.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("list the files of a partition: %w", err)
 	}
-	var a filesAnswer
 	for _, e := range list {
 		if !travels(e.Name()) {
 			continue
@@ -201,12 +222,9 @@ func (m *Moves) serveFiles(_ context.Context, q ask, at place) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read a file of a partition: %w", err)
 		}
-		a.Files = append(a.Files, file{e.Name(), data})
+		files = append(files, file{e.Name(), data})
 	}
-	if err := m.renew(at, q.Token); err != nil { // it did not thaw while they were read
-		return nil, err
-	}
-	return json.Marshal(a)
+	return files, nil
 }
 
 // serveFence has the freeze outlive the clock.
@@ -269,6 +287,7 @@ func (m *Moves) withdraw(ctx context.Context, at place, mv meta.Move, f *freeze)
 	if err != nil {
 		m.o.Logger.Warn("a frozen partition waits for the leader to say who owns it", slog.String("topic_id", at.topicID),
 			slog.Int("partition", at.partition), slog.Any("error", err))
+		m.silence(ctx, at, f)
 		pause(ctx, retryAfter)
 	}
 	m.mu.Lock()

@@ -11,7 +11,8 @@ import (
 // What a worker shows besides the steps.
 const (
 	phaseStarting   = "starting"
-	blockedRetrying = "retrying" // the last attempt failed, and nothing was copied since
+	blockedRetrying = "retrying"          // the last attempt failed, and nothing was copied since
+	blockedTakeOver = "awaiting_takeover" // the copy is complete and the source is silent
 )
 
 // Workers lists the work on the moves that come to this node, by topic and partition.

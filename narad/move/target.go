@@ -34,6 +34,8 @@ type incoming struct {
 	clean   bool                 // what lies here was copied by this process, in this move
 	part    *partition.Partition // nil until clean
 	token   string               // of the freeze
+	found   int64                // the source's high watermark when the copy began
+	files   []file               // the newest that the source has sent
 	best    int64                // the highest offset that the copy has reached, also before it was begun anew
 	stuck   time.Time            // since when it got no higher, without the leader being why; zero when that is not so
 }
@@ -88,6 +90,10 @@ func (in *incoming) attemptOnce(ctx context.Context) error {
 	}
 	in.reach(ctx, Claimed)
 	err := in.fill(ctx)
+	if err != nil && in.token != "" {
+		// The source need not stay sealed until the next attempt. If this fails, it withdraws the attempt itself.
+		_ = in.propose(ctx, meta.ClaimMove{TopicID: in.at.topicID, Partition: in.at.partition, MoveID: in.id, Was: in.attempt})
+	}
 	if errors.Is(err, errScratch) {
 		in.clean = false // deleted behind the next claim, which no flip of this attempt can pass
 	}
@@ -166,51 +172,92 @@ func (in *incoming) begin(ctx context.Context) error {
 		return err
 	}
 	in.part, err = in.m.o.Store.OpenDraft(in.at.topicID, in.at.partition, b.Oldest)
-	in.clean = err == nil
+	in.clean, in.found = err == nil, b.High
 	return err
 }
 
-// finish copies, settles the copy, freezes, drains twice, takes the files over, fences and flips. The bulk is settled before the freeze, so that
-// the source waits for the sync of the rest alone.
+// finish makes the copy complete and has the source hand the partition over, or takes it from one that has died.
 func (in *incoming) finish(ctx context.Context) error {
-	if _, err := in.copy(ctx); err != nil {
+	seal, err := in.complete(ctx)
+	if err != nil {
 		return err
 	}
-	if err := in.part.Settle(ctx); err != nil {
-		return in.spoilt(err)
-	}
+	in.files = seal.Files
 	in.reach(ctx, Copied)
+	if err = in.handOver(ctx); err != nil && seal.Sealed {
+		err = in.takeOver(ctx, err)
+	}
+	if err != nil {
+		return err
+	}
+	return in.flip(ctx)
+}
+
+// complete copies, seals the source, and has every record of it on the disk here. The bulk of a partition that takes records is settled before the
+// seal, so that its commits wait for the sync of the rest alone; a quiet one is sealed as early as can be.
+func (in *incoming) complete(ctx context.Context) (seal freezeAnswer, err error) {
+	if err = in.copy(ctx); err != nil {
+		return seal, err
+	}
+	if in.part.HighWatermark() > in.found {
+		if err = in.part.Settle(ctx); err != nil {
+			return seal, in.spoilt(err)
+		}
+	}
 	in.token = meta.NewID()
-	if err := in.call(ctx, OpFreeze, freezeWait, &bounds{}); err != nil {
+	q := in.ask()
+	q.Seal = true
+	if err = in.call(ctx, OpFreeze, q, freezeWait, &seal); err != nil {
+		return seal, err
+	}
+	if err = in.drain(ctx, seal.High); err != nil {
+		return seal, err
+	}
+	if err = in.part.Settle(ctx); err != nil {
+		return seal, in.spoilt(err)
+	}
+	return seal, nil
+}
+
+// drain copies what is left below the high watermark of a source that takes no commits.
+func (in *incoming) drain(ctx context.Context, high int64) (err error) {
+	if in.part.HighWatermark() != high {
+		err = in.copy(ctx)
+	}
+	if err == nil && in.part.HighWatermark() < high {
+		return errLonger
+	}
+	return err
+}
+
+// handOver freezes the source, takes its files over and fences it.
+func (in *incoming) handOver(ctx context.Context) error {
+	var b freezeAnswer
+	if err := in.call(ctx, OpFreeze, in.ask(), freezeWait, &b); err != nil {
 		return err
 	}
+	in.files = b.Files
 	in.reach(ctx, Frozen)
-	if _, err := in.copy(ctx); err != nil {
+	if err := in.drain(ctx, b.High); err != nil { // an older source, which does not seal, may have thawed in between
 		return err
-	}
-	if n, err := in.copy(ctx); err != nil || n > 0 {
-		return errors.Join(err, moreOf(n))
 	}
 	in.reach(ctx, Drained)
-	if err := in.files(ctx); err != nil {
+	var a filesAnswer
+	if err := in.call(ctx, OpFiles, in.ask(), callWait, &a); err != nil {
+		return err
+	}
+	in.files = a.Files
+	if err := in.install(); err != nil {
 		return err
 	}
 	in.reach(ctx, Filed)
-	var b bounds
-	if err := in.call(ctx, OpFence, callWait, &b); err != nil {
+	if err := in.call(ctx, OpFence, in.ask(), callWait, &b); err != nil {
 		return err
 	}
 	if b.High != in.part.HighWatermark() {
 		return errLonger
 	}
 	in.reach(ctx, Fenced)
-	return in.flip(ctx)
-}
-
-func moreOf(n int) error {
-	if n > 0 {
-		return errLonger
-	}
 	return nil
 }
 
@@ -222,12 +269,8 @@ func (in *incoming) spoilt(err error) error {
 	return err
 }
 
-// files puts the source's consumer state and cursor files beside the copy, and nothing else of their kind.
-func (in *incoming) files(ctx context.Context) error {
-	var a filesAnswer
-	if err := in.call(ctx, OpFiles, callWait, &a); err != nil {
-		return err
-	}
+// install puts the source's consumer state and cursor files beside the copy, and nothing else of their kind.
+func (in *incoming) install() error {
 	dir, disk := in.part.Dir(), in.m.o.FS
 	old, err := disk.ReadDir(dir)
 	if err != nil {
@@ -241,7 +284,7 @@ func (in *incoming) files(ctx context.Context) error {
 			return fmt.Errorf("take an old file away: %w", err)
 		}
 	}
-	for _, f := range a.Files {
+	for _, f := range in.files {
 		if !travels(f.Name) {
 			continue
 		}
@@ -302,8 +345,8 @@ func (in *incoming) read(ctx context.Context, from int64, records int, room []by
 	return decodeRead(raw, from)
 }
 
-func (in *incoming) call(ctx context.Context, op string, limit time.Duration, answer any) error {
-	body, err := json.Marshal(in.ask())
+func (in *incoming) call(ctx context.Context, op string, q ask, limit time.Duration, answer any) error {
+	body, err := json.Marshal(q)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"io/fs"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -52,13 +51,9 @@ func repeat(pause time.Duration, do func(context.Context)) func(context.Context)
 
 func (g *gauges) measure(context.Context) {
 	var f files
-	vfs.Walk(g.o.FS, g.cfg.Storage.DataDir, func(file fs.FileInfo) {
-		f.bytes += file.Size()
-		if strings.Contains(file.Name(), ".torn-") { // the end of a log that a start cut off
-			f.setAside++
-			f.asideBytes += file.Size()
-		}
-	})
+	aside := g.owned.moves.Quarantine()
+	f.setAside, f.asideBytes = int64(aside.Copies), aside.Bytes
+	vfs.Walk(g.o.FS, g.cfg.Storage.DataDir, func(file fs.FileInfo) { f.bytes += file.Size() })
 	vfs.Walk(vfs.OS(), g.raftDir(), func(file fs.FileInfo) { f.raftBytes += file.Size() })
 	g.files.Store(&f)
 }

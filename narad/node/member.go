@@ -193,11 +193,12 @@ func (m *member) handOver(ctx context.Context) {
 	}
 }
 
-// watchDecommission keeps the ingress closed while this node is being decommissioned, and says when it may be stopped.
-func (m *member) watchDecommission(ctx context.Context) error {
+// watchDecommission keeps the ingress closed while this node is being decommissioned, and says when it may be stopped. A node that has come back
+// with an empty folder passes through its last decommission in the log, until it is current.
+func (m *member) watchDecommission(ctx context.Context, current func() bool) error {
 	said := false
 	return m.follow(ctx, func() {
-		if m.nodes.CloseIngress().Leaving && !said {
+		if m.nodes.CloseIngress().Leaving && !said && (!m.fresh || current()) {
 			m.log.Warn("this node is decommissioned and holds nothing any more; stop it", slog.String("member", m.id))
 			said = true
 		}

@@ -56,6 +56,9 @@ func (m *member) openPeers(ctx context.Context, o *meta.Options, folder meta.Fol
 	if err = m.meet(ctx, transport, folder, first(m.id)); err != nil {
 		return err
 	}
+	if m.meeting.Outside {
+		o.Bootstrap = nil
+	}
 	if transport.Listener, err = m.o.Network.Listen("tcp", c.Addr); err != nil {
 		return fmt.Errorf("setting cluster.addr: %w", err)
 	}
@@ -127,7 +130,7 @@ func (m *member) servePeers() error {
 	m.server = peer.NewServer(peer.ServerOptions{Secret: m.o.Secrets.PeerSecret(), Cluster: m.clusterOf(meta.Folder{}), Logger: m.log})
 	m.server.Handle(cluster.OpPropose, cluster.HandlePropose(m.meta))
 	m.server.Handle(cluster.OpHeartbeat, m.beats.Handle)
-	m.server.Handle(cluster.OpJoin, cluster.HandleJoin(m.meta))
+	m.server.Handle(cluster.OpJoin, cluster.HandleJoin(cluster.Admission{AdmissionMeta: m.meta, Beats: m.beats}))
 	m.nodes.Handle(m.server, m.o.Older)
 	if !m.o.Older {
 		m.server.Handle(cluster.OpMeet, cluster.HandleMeet(m.id, m.meta))
@@ -137,13 +140,15 @@ func (m *member) servePeers() error {
 	m.loops.run("heartbeats", m.beats.Run)
 	m.administer()
 	m.loops.run("controller", m.controller.Run)
-	if len(m.meta.Servers()) == 0 { // no state, and not one of the first members; one that has left keeps its state and stays away
-		m.loops.run("joining", (&cluster.Joiner{
-			Meta: m.meta, Call: m.meeting.Call, ID: m.id, Addr: m.addr, Peers: slices.Sorted(maps.Values(m.meeting.Peers)), Logger: m.log,
-		}).Run)
+	if len(m.meta.Servers()) == 0 { // no state, and no cluster to make; one that has left keeps its state and stays away
+		m.loops.run("joining", m.joiner().Run)
 	}
 	m.register(meta.Member{ID: m.id, RaftAddr: m.addr, RPCAddr: m.meeting.Own[0]})
 	return nil
+}
+
+func (m *member) joiner() *cluster.Joiner {
+	return &cluster.Joiner{Meta: m.meta, Call: m.meeting.Call, ID: m.id, Addr: m.addr, Peers: slices.Sorted(maps.Values(m.meeting.Peers)), Logger: m.log}
 }
 
 // aroundEvery is between two questions of a node that hears no leader.
@@ -160,6 +165,10 @@ func (m *member) lookAround(ctx context.Context) error {
 		case <-time.After(aroundEvery):
 		}
 		if m.hears() || len(m.meta.Servers()) == 0 {
+			continue
+		}
+		// A first member that met nobody at its start may have been removed long ago. While it has seen no election its log holds nothing of its own.
+		if m.meta.Term() <= 1 && m.joiner().Ask(ctx) == nil {
 			continue
 		}
 		err := m.meeting.Unheard(ctx, m.meta.Cluster())

@@ -123,7 +123,7 @@ func (n *Node) openPartitions(context.Context) error {
 	n.closes("the consumer state", queues.Close)
 	moves := move.New(move.Options{
 		NodeID: n.id, State: n.meta.State, Leader: moveLeader{n.meta, n.nodes}, Store: store, FS: n.o.FS, Cursors: heldCursors{n.here},
-		Consumers: queues, Caller: n.nodes, Logger: n.log, At: n.o.AtMoveStep,
+		Consumers: queues, Caller: n.nodes, Logger: n.log, At: n.o.AtMoveStep, DataDir: n.cfg.Storage.DataDir,
 	})
 	if n.single() {
 		moves.Begin()
@@ -166,7 +166,7 @@ func (n *Node) openFlow(context.Context) error {
 	n.closes("the ingress", in.Close)
 	n.here.Ingress = in
 	n.pump.run("dispatcher", in.Run)
-	n.loops.run("decommission", n.member.watchDecommission)
+	n.loops.run("decommission", func(ctx context.Context) error { return n.member.watchDecommission(ctx, n.status.current.Load) })
 	f := n.cfg.Fanout
 	n.here.Runner = fanout.NewRunner(fanout.RunnerOptions{
 		Meta: n.meta.State, NodeID: n.id, Store: n.owned.store, FS: n.o.FS, Commit: &ask.Committer{Nodes: n.nodes}, OpenRemote: n.remote.openLink,

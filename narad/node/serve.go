@@ -36,7 +36,7 @@ func (n *Node) serve(context.Context) error {
 	links := apiLinks{n.here.Links}
 	server := api.New(api.Options{
 		Control: n.control, Users: n.users, Topics: n.topics, Listing: n.nodes, Links: links, Remotes: links,
-		Moves: &cluster.Moves{Meta: n.meta, Dead: n.member.dead}, Members: ask.Members{Nodes: n.nodes, Log: n.log},
+		Moves: &cluster.Moves{Meta: n.meta, Dead: n.member.dead, Current: n.nodes.Current}, Members: ask.Members{Nodes: n.nodes, Log: n.log},
 		Producer: n.here.Ingress, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, n.metrics.Topics},
 		Health: n, Audit: audit.New(n.log), Logger: n.log, Older: n.o.Older,
 		Limits: api.Limits{

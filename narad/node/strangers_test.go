@@ -88,8 +88,8 @@ func TestAFolderOfAnotherCluster(t *testing.T) {
 	})
 }
 
-// A new node that takes itself for one of the first members, a second one with the ID of another, and a copy of one that runs do not start and
-// leave an empty folder empty, so that with the setting mended the same node is let in.
+// A second node with the ID of another, and a copy of one that runs, do not start and leave an empty folder empty. A new node that takes itself
+// for one of the first members is let in.
 //
 // covers: cluster-heals
 func TestANodeThatWouldMakeAClusterBesideAnother(t *testing.T) {
@@ -102,10 +102,7 @@ func TestANodeThatWouldMakeAClusterBesideAnother(t *testing.T) {
 			require.Empty(t, left)
 		}
 		fourth := b.joiner("n4")
-		first := fourth.config.Cluster.InitialMembers
 		fourth.config.Cluster.InitialMembers = nil
-		require.ErrorContains(t, fourth.tryStart(), "setting cluster.initial_members: node n1 is of a cluster that runs already and does not have node n4")
-		empty(fourth)
 
 		twin := b.machine("twin")
 		twin.config.Cluster, twin.config.Security = all[0].config.Cluster, all[0].config.Security
@@ -116,8 +113,7 @@ func TestANodeThatWouldMakeAClusterBesideAnother(t *testing.T) {
 		require.ErrorContains(t, twin.tryStart(), "setting cluster.node_id: a node n1 runs already and answers at n1:7944")
 		empty(twin)
 
-		fourth.config.Cluster.InitialMembers = first
-		b.start(fourth)
+		b.votes(all[0], fourth)
 	})
 }
 
@@ -158,7 +154,7 @@ func TestPeersThatDoNotResolve(t *testing.T) {
 	})
 }
 
-// A node that made a cluster of its own while the others were down is refused by them as soon as they meet, and says which setting did it.
+// A node that began to make a cluster of its own while the others were down is let into theirs when they are back.
 //
 // covers: cluster-heals
 func TestANodeThatMadeAClusterOfItsOwn(t *testing.T) {
@@ -171,8 +167,8 @@ func TestANodeThatMadeAClusterOfItsOwn(t *testing.T) {
 		b.start(all...)
 		time.Sleep(time.Minute)
 		_, err := fourth.node.Ready(t.Context())
-		require.ErrorContains(t, err, "cluster.initial_members")
-		require.Len(t, all[0].everybody(), 3)
+		require.NoError(t, err)
+		require.Len(t, all[0].everybody(), 4)
 	})
 }
 

@@ -84,7 +84,7 @@ type NodeStatus struct {
 	Moves           []MoveWorker `json:"moves"` // those that come to it
 }
 
-// Quarantine is what a node has set aside of its partitions instead of deleting it. List has the first 100.
+// Quarantine is what a node has set aside instead of deleting it. List has the first 100.
 type Quarantine struct {
 	Copies int               `json:"copies"`
 	Bytes  int64             `json:"bytes"`
