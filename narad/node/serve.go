@@ -46,6 +46,7 @@ func (n *Node) serve(context.Context) error {
 		},
 		Metrics: n.metrics.Handler(), MetricsAccess: access,
 		Observe: n.metrics.Calls.Answered, Traffic: n.metrics.Calls.Traffic,
+		Starting:      func() bool { return !n.status.current.Load() }, // a leader that is lost later closes nothing
 		BudgetRefused: n.metrics.Broker.BudgetRefused.Inc,
 	})
 	if h.MetricsAddr != "" {
