@@ -153,6 +153,9 @@ func (s *Store) transport(o Options) raft.Transport {
 	s.reach = &reaching{ending: s.streams.ending, away: make(map[raft.ServerID]absence)}
 	s.reach.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: s.streams, MaxPool: 3, Timeout: 5 * time.Second, Logger: newRaftLog(o.Logger),
+		// No pipelining: when a follower refuses entries, Raft stops reading the answers of its pipeline and may go on writing to it. That blocks
+		// for good, so the follower gets nothing more and the leader cannot stop.
+		MaxRPCsInFlight: 1,
 	})
 	return s.reach
 }

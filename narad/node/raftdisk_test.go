@@ -43,6 +43,29 @@ func TestALeaderWithAFullDisk(t *testing.T) {
 	})
 }
 
+// A follower that refused entries while more were on their way gets them all once it has room.
+//
+// covers: cluster-heals, metadata-agrees
+func TestAFollowerWithAFullDiskCatchesUp(t *testing.T) {
+	inBubble(t, func(t *testing.T, b *bubble) {
+		all := b.three()
+		lead := b.leads(all)
+		full := other(all, lead)
+		for round := range 30 {
+			full.full.Store(true)
+			full.host.Freeze(true)
+			for i := range 3 {
+				lead.create(fmt.Sprintf("t-%d-%d", round, i))
+			}
+			full.host.Freeze(false)
+			time.Sleep(time.Second)
+			full.full.Store(false)
+			b.everywhere([]*machine{full}, fmt.Sprintf("t-%d-2", round))
+			time.Sleep(time.Second)
+		}
+	})
+}
+
 // A single node with a full disk says why nobody leads, and leads again when there is room.
 //
 // covers: health-and-metrics
