@@ -21,10 +21,6 @@ func (t *Topics) created(ctx context.Context, e meta.CreateTopic, raw json.RawMe
 	return meta.PutSchema{Create: &e, Schema: meta.Schema{Body: doc.Raw, Sum: doc.Sum}}, nil
 }
 
-func (t *Topics) altered(ctx context.Context, old *meta.Topic, e meta.AlterTopic, r wire.AlterTopic) (meta.Entry, error) {
-	return nil, t.alter(ctx, *old, e, r)
-}
-
 // alter stores a change, with its schema when it has one. A schema is put on the version that it was compared with; if the topic has a later
 // one by then, it is compared with that.
 func (t *Topics) alter(ctx context.Context, old meta.Topic, e meta.AlterTopic, r wire.AlterTopic) error {

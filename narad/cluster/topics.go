@@ -139,14 +139,8 @@ func (t *Topics) Alter(ctx context.Context, name string, req wire.AlterTopic) (w
 	if e.Partitions != nil && !old.IsStub() {
 		e.Nodes = t.assign(&old, old.Partitions, *e.Partitions)
 	}
-	entry, err := t.altered(ctx, &old, e, req)
-	if err != nil {
+	if err := t.alter(ctx, old, e, req); err != nil {
 		return wire.TopicDetail{}, err
-	}
-	if entry != nil {
-		if _, err = t.o.Meta.Propose(ctx, entry); err != nil {
-			return wire.TopicDetail{}, err
-		}
 	}
 	return t.Get(ctx, name, nil)
 }

@@ -14,11 +14,13 @@ var ErrUndecodable = errors.New("meta: entry that this release cannot apply")
 
 // Encode writes an entry as it stands in the Raft log and travels to the leader: one type byte and JSON.
 func Encode(e Entry) ([]byte, error) {
-	body, err := json.Marshal(e)
-	if err != nil {
+	out := bytes.NewBuffer([]byte{byte(e.Type())})
+	enc := json.NewEncoder(out)
+	enc.SetEscapeHTML(false) // a schema keeps its size
+	if err := enc.Encode(e); err != nil {
 		return nil, fmt.Errorf("encode entry type %d: %w", e.Type(), err)
 	}
-	return append([]byte{byte(e.Type())}, body...), nil
+	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
 }
 
 // Decode reads what Encode wrote. It refuses a member that it does not know, since a replica that skipped one would no longer

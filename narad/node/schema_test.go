@@ -10,14 +10,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"narad.example/narad/client"
+	"narad.example/narad/schema"
 	"narad.example/narad/wire"
 )
 
 const orderSchema = `{"type":"object","required":["id"],"properties":{"id":{"type":"integer"}}}`
 
-func (m *machine) schema(topic, schema string, base int) (wire.TopicDetail, error) {
+func (m *machine) schema(topic, body string, base int) (wire.TopicDetail, error) {
 	m.b.t.Helper()
-	return m.client().AlterTopic(m.b.t.Context(), topic, wire.AlterTopic{Schema: json.RawMessage(schema), SchemaBaseVersion: &base})
+	return m.client().AlterTopic(m.b.t.Context(), topic, wire.AlterTopic{Schema: json.RawMessage(body), SchemaBaseVersion: &base})
 }
 
 func batch(payloads ...string) (out []wire.NewRecord) {
@@ -175,5 +176,22 @@ func TestALinkBetweenTopicsWithSchemas(t *testing.T) {
 			p.source.produce("orders", fmt.Sprint(i%5), fmt.Sprintf(`{"id":%d}`, i))
 		}
 		b.eventually("all are there", func() bool { return p.target.count("orders") == 20 })
+	})
+}
+
+// The largest schema comes back in its size, so that the target takes it, and a link attaches. JSON may write each of its characters as six.
+//
+// covers: topics-match, schemas-hold
+func TestALinkWithTheLargestSchema(t *testing.T) {
+	inBubble(t, func(t *testing.T, b *bubble) {
+		p := link(t, b)
+		require.NoError(t, p.source.client().Detach(t.Context(), "orders", "orders-dr", true))
+		d, err := p.source.schema("orders", `{"const":"`+strings.Repeat("<", schema.MaxBytes-len(`{"const":""}`))+`"}`, 0)
+		require.NoError(t, err)
+		_, err = p.target.schema("orders", string(d.Schema), 0)
+		require.NoError(t, err)
+		time.Sleep(6 * time.Second) // one check every 5 s
+		_, err = p.source.client().AttachRemote(t.Context(), "orders", wire.AttachChild{Child: "orders-dr", Remote: "dr"})
+		require.NoError(t, err)
 	})
 }
