@@ -54,6 +54,8 @@ paths:
       operationId: alterTopic
       tags: [topics]
       summary: Change all the given fields or none. For the owner
+      parameters:
+        - {name: force, in: query, description: Takes a schema that refuses records which the current one takes, schema: {type: boolean, default: false}}
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AlterTopic'}}}}
       responses:
         '200': {description: The changed topic, content: {application/json: {schema: {$ref: '#/components/schemas/TopicDetail'}}}}
@@ -820,7 +822,7 @@ components:
         source_drained: {type: boolean, description: "Everything is sent, and consumed here"}
         blocked_at: {$ref: '#/components/schemas/BlockedAt'}
         target_verified_at: {type: [string, 'null'], format: date-time}
-        unverified: {type: boolean, description: The link sends although its checks of the target get no answer}
+        unverified: {type: boolean, description: The link sends although no check of the target has passed for 10 minutes}
         last_success_at: {type: [string, 'null'], format: date-time}
         partitions: {type: array, items: {$ref: '#/components/schemas/ChildPartition'}}
     ChildPartition:
@@ -1015,7 +1017,13 @@ components:
         draining: {type: boolean}
         produce_in_flight: {type: integer}
         dispatch_backlog: {type: integer, format: int64}
-        quarantine: {type: object, properties: {copies: {type: integer}, bytes: {type: integer, format: int64}, list: {type: array}}}
+        quarantine:
+          type: object
+          description: What the node has set aside of its partitions instead of deleting it
+          properties:
+            copies: {type: integer}
+            bytes: {type: integer, format: int64}
+            list: {type: array, maxItems: 100, items: {type: object, properties: {path: {type: string}, bytes: {type: integer, format: int64}}}}
         moves: {type: array, items: {$ref: '#/components/schemas/MoveWorker'}}
     Reason:
       type: object

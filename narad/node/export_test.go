@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"narad.example/narad/ask"
+	"narad.example/narad/meta"
 )
 
 // Cluster is the ID that the node knows of its cluster.
@@ -29,8 +30,9 @@ func (n *Node) LeavesWithoutRecord() {
 	(&ask.Here{ID: "gone", Meta: n.meta, Ingress: n.here.Ingress}).CloseIngress()
 }
 
-// Leaving tells whether a member has nothing left and is about to be removed.
-func (n *Node) Leaving(id string) bool {
+// LetLeave takes the last step of a decommission before the member is removed.
+func (n *Node) LetLeave(ctx context.Context, id string) error {
 	m, _ := n.meta.Member(id)
-	return m.Leaving
+	_, err := n.meta.Propose(ctx, meta.DrainMember{ID: id, Step: meta.DrainLeave, Drain: m.Drain})
+	return err
 }
