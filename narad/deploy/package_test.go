@@ -98,8 +98,9 @@ func TestPackagesRun(t *testing.T) {
 		version := strings.TrimSpace(run(t, dir, nil, filepath.Join(root, "narad"), "version"))
 		require.Equal(t, fmt.Sprintf("narad-%s-%s", version, platform), filepath.Base(root))
 		require.Equal(t, "chaos version "+version+"\n", run(t, dir, nil, filepath.Join(root, "chaos"), "--version"))
-		require.FileExists(t, filepath.Join(root, "LICENSE"))
-		require.FileExists(t, filepath.Join(root, "README.md"))
+		for _, name := range []string{"LICENSE", "README.md", "alerts.yaml", "dashboard.json"} {
+			require.FileExists(t, filepath.Join(root, name))
+		}
 		serves(t, filepath.Join(root, "narad"))
 		require.Contains(t, run(t, dir, nil, filepath.Join(root, "chaos"), "run", "basic"), "\nPASS: 2 pass;")
 
@@ -113,6 +114,8 @@ func TestPackagesRun(t *testing.T) {
 		}
 		dir := t.TempDir()
 		run(t, dir, nil, "dpkg", "-x", only(t, packages, "narad-*.deb"), dir)
+		require.FileExists(t, filepath.Join(dir, "usr", "share", "narad", "alerts.yaml"))
+		require.FileExists(t, filepath.Join(dir, "usr", "share", "narad", "dashboard.json"))
 		unit, err := os.ReadFile(filepath.Join(dir, "usr", "lib", "systemd", "system", "narad.service"))
 		require.NoError(t, err)
 		_, command, _ := strings.Cut(string(unit), "\nExecStart=")

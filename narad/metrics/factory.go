@@ -59,6 +59,15 @@ func (f *factory) counter(name, help string, labels ...string) *prometheus.Count
 	return v
 }
 
+// counterOf is a counter with one label, whose series begin at 0 so that an alert sees their first increase.
+func (f *factory) counterOf(name, help, label string, values ...string) *prometheus.CounterVec {
+	v := f.counter(name, help, label)
+	for _, value := range values {
+		v.WithLabelValues(value)
+	}
+	return v
+}
+
 func (f *factory) gauge(name, help string, labels ...string) *prometheus.GaugeVec {
 	v := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: prefix + name, Help: help}, labels)
 	f.register(v.MetricVec, newFamily(name, gauge, help, labels...))

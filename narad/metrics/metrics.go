@@ -154,9 +154,10 @@ type Schema struct {
 
 func newSchema(f *factory) Schema {
 	return Schema{
-		Seconds:    f.histogram("schema_validation_seconds", "Time to validate a payload.", prometheus.ExponentialBuckets(0.00001, 4, 10)),
-		InFlight:   f.oneGauge("schema_validations_in_flight", "Payloads that are being validated or wait for it."),
-		Rejections: f.counter("schema_rejections_total", "Payloads and schemas that were refused.", "reason"),
+		Seconds:  f.histogram("schema_validation_seconds", "Time to validate a payload.", prometheus.ExponentialBuckets(0.00001, 4, 10)),
+		InFlight: f.oneGauge("schema_validations_in_flight", "Payloads that are being validated or wait for it."),
+		Rejections: f.counterOf("schema_rejections_total", "Payloads and schemas that were refused.", "reason",
+			"depth", "malformed", "invalid", "busy", "canceled", "definition_paths", "definition_pattern"),
 	}
 }
 
@@ -247,7 +248,7 @@ type Cluster struct {
 func newCluster(f *factory) Cluster {
 	return Cluster{
 		MovesInFlight:     f.oneGauge("moves_inflight", "Partitions on their way to this node."),
-		Moves:             f.counter("moves_total", "Moves to this node that ended.", "outcome"),
+		Moves:             f.counterOf("moves_total", "Moves to this node that ended.", "outcome", "completed", "aborted", "failed"),
 		MoveSeconds:       f.histogram("moves_duration_seconds", "Time of a completed move to this node.", prometheus.ExponentialBuckets(0.25, 4, 8)),
 		MoveBytes:         f.one("moves_bytes_total", "Bytes of records that moves copied to this node."),
 		HeartbeatFailures: f.read("member_heartbeat_failures", "Heartbeats in a row that no leader took."),

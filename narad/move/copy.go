@@ -32,6 +32,7 @@ func (in *incoming) copy(ctx context.Context) (err error) {
 		if err = in.part.Import(ctx, &q.run); err != nil {
 			return in.spoilt(err)
 		}
+		in.m.o.Observer.Copied(len(q.run.Frames))
 		in.show(func(w *wire.MoveWorker) { w.CopiedBytes, w.Blocked = w.CopiedBytes+int64(len(q.run.Frames)), "" })
 		r.free(q)
 		if high := in.part.HighWatermark(); high > in.best {

@@ -95,6 +95,7 @@ type Options struct {
 	Consumers Consumers
 	Caller    Caller
 	Logger    *slog.Logger
+	Observer  Observer // may be nil
 	// At, when not nil, is called by a target at each step, before it goes on; tests stop a move there.
 	At func(ctx context.Context, s Step)
 }
@@ -146,6 +147,9 @@ type job struct {
 
 // New makes the moves of a node. Nothing is served before Begin.
 func New(o Options) *Moves {
+	if o.Observer == nil {
+		o.Observer = silent{}
+	}
 	if o.At == nil {
 		o.At = func(context.Context, Step) {}
 	}

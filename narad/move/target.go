@@ -50,6 +50,9 @@ func (m *Moves) receive(ctx context.Context, at place, id string) {
 		w.Topic, w.Partition, w.Source, w.Target = t.Name, at.partition, t.NodeOf(at.partition), m.o.NodeID
 		w.StartedAt, w.Phase = time.Now().UTC().Format(time.RFC3339), phaseStarting
 	})
+	began, outcome := time.Now(), Aborted
+	m.o.Observer.Began()
+	defer func() { m.o.Observer.Ended(outcome, time.Since(began)) }()
 	for failed, wait := false, retryAfter; ctx.Err() == nil; wait = min(2*wait, maxRetry) {
 		in.show(func(w *wire.MoveWorker) { w.Attempts++ })
 		err := m.hold(ctx, at)
@@ -59,6 +62,7 @@ func (m *Moves) receive(ctx context.Context, at place, id string) {
 		mine := err == nil || in.mine() // the change may be here before the answer to it, which ends this worker
 		if mine || errors.Is(err, errOver) {
 			if mine {
+				outcome = Completed
 				log.Info("a partition has moved here", slog.String("from", in.from))
 			}
 			return
@@ -68,11 +72,16 @@ func (m *Moves) receive(ctx context.Context, at place, id string) {
 		}
 		failed = true
 		in.show(func(w *wire.MoveWorker) { w.LastError, w.Blocked = err.Error(), blockedRetrying })
-		if in.hopeless() && in.propose(ctx, meta.EndMove{TopicID: at.topicID, Partition: at.partition, MoveID: id}) == nil {
+		end := meta.EndMove{TopicID: at.topicID, Partition: at.partition, MoveID: id}
+		if ctx.Err() == nil && in.hopeless() && (in.propose(ctx, end) == nil || ctx.Err() != nil) { // this change too may be here before its answer
+			outcome = Failed
 			log.Error("a move of a partition to this node is given up: it made no progress", slog.String("from", in.from), slog.Any("error", err))
 			return
 		}
 		pause(ctx, wait)
+	}
+	if in.mine() { // the change came during the pause
+		outcome = Completed
 	}
 }
 

@@ -216,5 +216,6 @@ func TestAnAdminAbortsAMove(t *testing.T) {
 		}
 		b.everywhere(all, "orders")
 		require.Len(t, all[0].stored("orders")[0], 6)
+		to.shows(map[string]float64{`moves_total{outcome="aborted"}`: 3, "moves_inflight": 0})
 	})
 }

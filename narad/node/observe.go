@@ -10,6 +10,7 @@ import (
 	"narad.example/narad/ask"
 	"narad.example/narad/ingress"
 	"narad.example/narad/metrics"
+	"narad.example/narad/move"
 	"narad.example/narad/partition"
 	"narad.example/narad/peer"
 	"narad.example/narad/wire"
@@ -161,6 +162,18 @@ func (o vaultObserver) Dialed(remote string, took time.Duration, refused string)
 	})
 }
 func (o vaultObserver) Forgotten(remote string) { o.health.forget(remote) }
+
+type moveObserver struct{ m *metrics.Cluster }
+
+func (o moveObserver) Began()           { o.m.MovesInFlight.Inc() }
+func (o moveObserver) Copied(bytes int) { o.m.MoveBytes.Add(float64(bytes)) }
+func (o moveObserver) Ended(outcome string, took time.Duration) {
+	o.m.MovesInFlight.Dec()
+	o.m.Moves.WithLabelValues(outcome).Inc()
+	if outcome == move.Completed {
+		o.m.MoveSeconds.Observe(took.Seconds())
+	}
+}
 
 // called counts a call of another node.
 func (s *site) called(op string, took time.Duration, err error) {

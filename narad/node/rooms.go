@@ -123,7 +123,7 @@ func (n *Node) openPartitions(context.Context) error {
 	n.closes("the consumer state", queues.Close)
 	moves := move.New(move.Options{
 		NodeID: n.id, State: n.meta.State, Leader: moveLeader{n.meta, n.nodes}, Store: store, FS: n.o.FS, Cursors: heldCursors{n.here},
-		Consumers: queues, Caller: n.nodes, Logger: n.log, At: n.o.AtMoveStep, DataDir: n.cfg.Storage.DataDir,
+		Consumers: queues, Caller: n.nodes, Logger: n.log, Observer: moveObserver{&n.metrics.Cluster}, At: n.o.AtMoveStep, DataDir: n.cfg.Storage.DataDir,
 	})
 	if n.single() {
 		moves.Begin()
