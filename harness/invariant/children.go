@@ -41,6 +41,13 @@ func childOf(s *ledger.Scenario, f *finding, c ledger.Child) (looked int) {
 			copies[r.ID] = r
 		}
 	}
+	homes, scattered := map[string]int{}, map[string]bool{} // a record that was rerouted and repeated comes by two cursors, either one first
+	for r := range where(s.Parent, in(c.Parent)) {
+		if home, again := homes[r.ID]; again && home != r.Partition {
+			scattered[r.ID] = true
+		}
+		homes[r.ID] = r.Partition
+	}
 	trouble, timed := troubleAtSource(s), s.Facts.Virtual && !broke(s, "clock")
 	last := map[stream]*ledger.Stored{} // of the child, by parent's partition and key
 	seen := map[string]bool{}           // in the parent, which may have a record twice as well
@@ -61,6 +68,8 @@ func childOf(s *ledger.Scenario, f *finding, c ledger.Child) (looked int) {
 			continue
 		case copied.Payload != r.Payload || copied.Key != r.Key:
 			f.breaks(r.ID, "%s has another key or payload in %s", r.ID, c.Topic)
+		case scattered[r.ID]:
+			continue
 		case copied.TimestampS < r.TimestampS+c.DelayMS/1000-1 && !wrongClock(s, &ledger.Link{DelayMS: c.DelayMS}):
 			f.breaks(r.ID, "%s came to %s after %d s, which is before its delay of %s is over", r.ID, c.Topic, copied.TimestampS-r.TimestampS, moment(c.DelayMS))
 		case timed && copied.TimestampS > r.TimestampS+c.DelayMS/1000+copyTime && !meets(trouble, r.TimestampS*1000-s.Facts.Epoch, (copied.TimestampS+1)*1000-s.Facts.Epoch):

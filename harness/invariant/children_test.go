@@ -22,6 +22,10 @@ func TestChildrenComplete(t *testing.T) {
 			again.Offset = 2
 			s.Parent = slices.Insert(s.Parent, 2, again)
 		}, ledger.Pass},
+		"a copy in another partition came first": {func(s *ledger.Scenario) {
+			s.Parent = append(s.Parent, s.Parent[1])
+			s.Parent[4].Partition, s.Parent[2].Offset, s.Parent[3].Offset = 1, 1, 0
+		}, ledger.Pass},
 		"one lost":          {func(s *ledger.Scenario) { s.Parent = s.Parent[:3] }, ledger.Fail},
 		"other bytes":       {func(s *ledger.Scenario) { s.Parent[3].Payload = "other" }, ledger.Fail},
 		"another key":       {func(s *ledger.Scenario) { s.Parent[3].Key = "other" }, ledger.Fail},

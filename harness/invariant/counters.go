@@ -62,6 +62,7 @@ func (c *tally) records() {
 			}
 		} else {
 			c.within(n, n, "narad_messages_produced_total", "topic", topic)
+			c.bytes(topic)
 		}
 		c.within(0, 0, "narad_consumer_dropped_messages", "topic", topic)
 		if facts.Virtual && c.nodes[0].At >= facts.Phases.Drained+gaugeAge && !slices.ContainsFunc(facts.Consumed, func(q ledger.Consumed) bool { return q.Topic == topic }) {
@@ -73,6 +74,18 @@ func (c *tally) records() {
 			}
 		}
 	}
+}
+
+func (c *tally) bytes(topic string) {
+	var least, most int64
+	for o := range produced(c.s) {
+		if o.Topic == topic && !rejected(o) {
+			if most += int64(o.Bytes); o.Outcome == ledger.Acknowledged {
+				least += int64(o.Bytes)
+			}
+		}
+	}
+	c.within(least, most, "narad_bytes_produced_total", "topic", topic)
 }
 
 func (c *tally) passed(l *ledger.Link) {

@@ -42,6 +42,7 @@ func TestAtRest(t *testing.T) {
 		given{ledger.Fail, "bills is gone", metric(`narad_consumer_lag_messages{topic="bills"}`, 0)},
 		given{ledger.Fail, "nothing is left to do", metric(`narad_moves_blocked{reason="target_dead"}`, 1)},
 		given{ledger.Fail, "2 cursors for the 1 partitions", metric(`narad_fanout_lag_messages{child="orders-to-b",partition="1"}`, 0)},
+		given{ledger.Fail, "no disk was broken", metric(`narad_ingress_wal_failed`, 1)},
 		given{ledger.Fail, "own 2 partitions", metric(`narad_partitions_total`, 2)},
 		given{ledger.Fail, "0 leaders", metric(`narad_raft_state{state="leader"}`, 0)},
 		given{ledger.Fail, "source-2 lists map[]", func(s *ledger.Scenario) { s.Facts.Rest = append(s.Facts.Rest, ledger.Rest{Node: "source-2"}) }},
@@ -54,6 +55,7 @@ func TestCounters(t *testing.T) {
 		given{ledger.Fail, "is 7, and the harness saw at most 6", metric(`narad_messages_produced_total{topic="orders"}`, 7)},
 		given{ledger.Pass, "0 counts", underFault(metric(`narad_messages_produced_total{topic="orders"}`, 7))},
 		given{ledger.Fail, "at least 6", metric(`narad_fanout_committed_total{child="orders-to-b"}`, 5)},
+		given{ledger.Fail, "narad_bytes_produced_total", func(s *ledger.Scenario) { s.Operations[0].Bytes = 9 }},
 		given{ledger.Fail, "at least 3", metric(`narad_remote_requests_total{code="202"}`, 2)},
 		given{ledger.Fail, "at most 0", metric(`narad_nack_total{topic="orders"}`, 1)},
 		given{ledger.Fail, "narad_messages_consumed_total", func(s *ledger.Scenario) { s.Leases = []ledger.Lease{{Topic: "orders", What: ledger.Lent}} }},
@@ -113,6 +115,11 @@ func TestLag(t *testing.T) {
 		given{ledger.Fail, "narad_fanout_lag_messages 1", shown(2, 1, 9960)},
 		given{ledger.Fail, "has waited since", shown(2, 2, 5000)},
 		given{ledger.Fail, "nothing waited", shown(2, 2, 15_000)},
+		given{ledger.Fail, "later shows lag 0, and lacked 1", func(s *ledger.Scenario) {
+			s.Facts.Children = []ledger.Child{{Topic: "later", Parent: "orders"}}
+			s.Parent = append(s.Parent, ledger.Stored{Topic: "later", ID: id(0), TimestampS: 10}, ledger.Stored{Topic: "later", ID: id(1), TimestampS: 11})
+			s.Samples = []ledger.Sample{{Asked: 10_000, At: 10_000, LocalLags: map[string]int64{"later": 0}}}
+		}},
 		given{ledger.Pass, "0 looks", func(s *ledger.Scenario) { shown(0, 0, 0)(s); s.Samples[0].LagComplete = false }},
 	)
 }

@@ -77,7 +77,7 @@ func ways(s *ledger.Scenario) (out map[way][]laid, again map[string]bool) {
 		r := &s.Parent[i]
 		twice[r.Topic] = twice[r.Topic] || r.Gone != 0
 		number, found := took.Find(r.ID)
-		if !found {
+		if !found || s.Operations[number].Topic != r.Topic { // a child gets its records from cursors
 			continue
 		}
 		if before := seen.at(number); *before {

@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"narad.example/harness/ledger"
@@ -27,6 +28,11 @@ var lagTrue = judge{
 				looked += lagOf(s, f, l, debtsOf(s, records, l))
 			}
 		}
+		for _, c := range s.Facts.Children {
+			if !broke(s, "clock") {
+				looked += localLagOf(s, f, records.made, c)
+			}
+		}
 		f.looked = many(looked, "look")
 	},
 }
@@ -45,8 +51,34 @@ func debtsOf(s *ledger.Scenario, records *numbers, l *ledger.Link) debts {
 		}
 		*again = true
 	}
-	slices.SortFunc(all, func(a, b period) int { return cmp.Compare(a.from, b.from) })
-	return all
+	return all.sorted()
+}
+
+func (d debts) sorted() debts {
+	slices.SortFunc(d, func(a, b period) int { return cmp.Compare(a.from, b.from) })
+	return d
+}
+
+// localLagOf goes by the second in which a local child stored each record first.
+func localLagOf(s *ledger.Scenario, f *finding, made *ledger.Produces, c ledger.Child) (looked int) {
+	first := map[string]period{}
+	for r := range heldBy(s, c.Topic) {
+		o, stored := made.Of(r.ID), r.TimestampS*1000-s.Facts.Epoch
+		if before, again := first[r.ID]; o != nil && o.Outcome == ledger.Acknowledged && o.Topic == c.Parent && (!again || stored < before.to) {
+			first[r.ID] = period{o.Done, stored}
+		}
+	}
+	owes := debts(slices.Collect(maps.Values(first))).sorted()
+	for i := range s.Samples {
+		sm := &s.Samples[i]
+		if lag, shown := sm.LocalLags[c.Topic]; shown {
+			looked++
+			if least := owes.open(sm.Asked, sm.At+1); lag < least {
+				f.breaks(c.Topic, "at %s of the run %s shows lag %d, and lacked %d acknowledged records", moment(sm.At), c.Topic, lag, least)
+			}
+		}
+	}
+	return looked
 }
 
 // open counts the records that were acknowledged before one time and not sent by another.

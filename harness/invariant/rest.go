@@ -18,10 +18,13 @@ var atRest = judge{
 	name:    NameRest,
 	promise: "after the healing every gauge and state comes back to rest",
 	fails:   "a gauge shows work or trouble when there is none, or nodes disagree about their topics",
-	needs:   []string{ledger.FactsName},
+	needs:   []string{ledger.FactsName, ledger.FaultsName},
 	judge: func(s *ledger.Scenario, f *finding) {
 		for _, what := range Restless(&s.Facts) {
 			f.breaks(what, "%s", what)
+		}
+		if failed, _ := total(s.Facts.Rest, "narad_ingress_wal_failed", "", ""); failed > 0 && !broke(s, "full", "fsync_error") { // that lasts until a start
+			f.breaks("ingress", "%s took no records, although no disk was broken", many(int(failed), "node"))
 		}
 		f.looked = many(len(s.Facts.Rest), "node")
 	},
@@ -47,7 +50,7 @@ const (
 func ReadAtRest() []string {
 	return slices.Concat(nodeGauges, queueGauges, []string{
 		"narad_raft_has_leader", "narad_raft_state", "narad_topics_total", "narad_partitions_total", "narad_consumer_dropped_messages",
-		"narad_messages_produced_total", "narad_messages_consumed_total", "narad_ack_extended_total", "narad_nack_total",
+		"narad_messages_produced_total", "narad_bytes_produced_total", "narad_messages_consumed_total", "narad_ack_extended_total", "narad_nack_total",
 	})
 }
 

@@ -50,9 +50,10 @@ type Sample struct {
 	Blocked     string             `json:"blocked,omitempty"` // where and why, in words
 	Lag         int64              `json:"lag"`
 	LagComplete bool               `json:"lag_complete"`
-	LagMS       int64              `json:"lag_ms,omitempty"`    // age of the oldest record that is not sent
-	LagGauge    int64              `json:"lag_gauge,omitempty"` // the lag by the metrics that the nodes showed just before
-	Asked       int64              `json:"asked_ms,omitempty"`  // when the listing was asked for; At is when it came
+	LagMS       int64              `json:"lag_ms,omitempty"`     // age of the oldest record that is not sent
+	LagGauge    int64              `json:"lag_gauge,omitempty"`  // the lag by the metrics that the nodes showed just before
+	Asked       int64              `json:"asked_ms,omitempty"`   // when the listing was asked for; At is when it came
+	LocalLags   map[string]int64   `json:"local_lags,omitempty"` // the complete lags of the local children in the same listing
 	Backlog     int64              `json:"backlog"`
 	Metrics     map[string]float64 `json:"metrics,omitempty"` // by series, as in `narad_remote_resent_records_total{remote="b"}`
 	Produced    int64              `json:"produced"`          // acknowledged so far

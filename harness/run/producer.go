@@ -9,6 +9,7 @@ import (
 	"narad.example/harness/ledger"
 	"narad.example/harness/workload"
 	"narad.example/narad/client"
+	"narad.example/narad/wire"
 )
 
 // producer is a source node as those see it who produce, or consume.
@@ -30,7 +31,12 @@ func answer(err error) workload.Answer {
 }
 
 func (p producer) Take(ctx context.Context, topic string, most int, wait time.Duration) []workload.Lent {
-	messages, _ := p.node.Client().ConsumeBatch(ctx, topic, most, client.ConsumeOptions{Wait: wait})
+	var messages []wire.Message
+	if c, o := p.node.Client(), (client.ConsumeOptions{Wait: wait}); most > 1 {
+		messages, _ = c.ConsumeBatch(ctx, topic, most, o)
+	} else if m, _ := c.Consume(ctx, topic, o); m != nil {
+		messages = append(messages, *m)
+	}
 	out := make([]workload.Lent, 0, len(messages))
 	for i := range messages {
 		m := &messages[i]

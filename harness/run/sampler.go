@@ -202,15 +202,18 @@ func (p *sampler) lookAtLinks(ctx context.Context, nodes []ledger.Sample) []ledg
 			out = append(out, ledger.Sample{At: p.now(), Node: node, Parent: l.Parent, Child: l.Child, Silent: true})
 			continue
 		}
-		states := ""
+		states, local := "", map[string]int64{}
 		for _, c := range listing.Children {
 			if c.RemoteEntry == nil {
+				if c.LagComplete {
+					local[c.Name] = c.LagMessages
+				}
 				continue
 			}
 			states += c.Name + "=" + string(c.State) + " "
 			s := ledger.Sample{
 				At: p.now(), Node: node, Parent: l.Parent, Child: c.Name, State: string(c.State), Lag: c.LagMessages, LagComplete: c.LagComplete,
-				Asked: began, LagMS: int64(c.LagSeconds * 1000), LagGauge: lagGauge(nodes, c.Name),
+				Asked: began, LocalLags: local, LagMS: int64(c.LagSeconds * 1000), LagGauge: lagGauge(nodes, c.Name),
 			}
 			if b := c.BlockedAt; b != nil {
 				s.Blocked = fmt.Sprintf("partition %d, offset %d: %s", b.Partition, b.Offset, b.State)

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -190,6 +191,7 @@ func (s *step) skip(ctx context.Context) {
 	}
 	s.send(ctx, s.source, request{
 		action: "remote_child.skip", target: ofChild(l.Parent, l.Child),
+		changed: func() []string { return []string{fmt.Sprintf("%d/%d", at.Partition, at.Offset)} },
 		do: func(ctx context.Context, c *client.Client) error {
 			return errOf(c.Skip(ctx, l.Parent, l.Child, at.Partition, at.Offset))
 		},
