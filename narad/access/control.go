@@ -1,6 +1,7 @@
 package access
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/hmac"
@@ -101,16 +102,38 @@ func Anyone() Identity { return Identity{Admin: true, Root: true} }
 
 // Check says who brings these credentials. The error is a *wire.Problem, Unauthorized or Throttled, or ctx's.
 func (c *Control) Check(ctx context.Context, user, password string) (Identity, error) {
+	return c.CheckCurrent(ctx, user, password, nil)
+}
+
+// Replica brings a State up to date.
+type Replica interface {
+	CatchUp(ctx context.Context) error
+}
+
+// CheckCurrent is Check that has the replica, unless it is nil, catch up before credentials are refused.
+func (c *Control) CheckCurrent(ctx context.Context, user, password string, r Replica) (Identity, error) {
 	if c.disabled {
 		return Anyone(), nil
 	}
-	u, ok := c.state.User(user)
-	if !ok {
+	u, _ := c.state.User(user)
+	id, err := c.check(ctx, u, password)
+	if err == nil || wire.KindOf(err) != wire.Unauthorized || r == nil || r.CatchUp(ctx) != nil {
+		return id, err
+	}
+	if current, _ := c.state.User(user); !bytes.Equal(current.Hash, u.Hash) { // else one wrong password would count twice
+		return c.check(ctx, current, password)
+	}
+	return id, err
+}
+
+// check compares a password with that of a user, who has no name if there is none.
+func (c *Control) check(ctx context.Context, u meta.User, password string) (Identity, error) {
+	if u.Name == "" {
 		return Identity{}, unauthorized()
 	}
 	key := c.digest(&u, password)
 	c.mu.RLock()
-	_, ok = c.verified[key]
+	_, ok := c.verified[key]
 	c.mu.RUnlock()
 	if ok {
 		return identify(&u), nil

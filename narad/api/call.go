@@ -82,7 +82,7 @@ func (c *call) authenticate() error {
 	if !ok && c.s.o.Control.Enabled() {
 		return wire.Refuse(wire.Unauthorized, "unauthorized")
 	}
-	id, err := c.s.o.Control.Check(c.ctx(), user, password)
+	id, err := c.s.o.Control.CheckCurrent(c.ctx(), user, password, c.s.o.Replica)
 	if err != nil {
 		return err
 	}

@@ -139,6 +139,7 @@ func routes() []route {
 // serve is the way of every request to a known route: guard, handler, audit line, answer.
 func (s *Server) serve(rt route) http.Handler {
 	_, label, _ := strings.Cut(rt.pattern, " ")
+	handle, spreads := s.current(rt), s.o.Replica != nil && rt.changes()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := w.(*call)
 		c.r, c.route, c.event = r, label, rt.event
@@ -150,7 +151,7 @@ func (s *Server) serve(rt route) http.Handler {
 			}
 			c.target = strings.Join(names, "/")
 		}
-		a, err := c.run(rt.handle)
+		a, err := c.run(handle)
 		if c.event != "" {
 			status := a.status
 			if err != nil {
@@ -164,6 +165,9 @@ func (s *Server) serve(rt route) http.Handler {
 		if err != nil {
 			c.refuse(err)
 			return
+		}
+		if spreads {
+			s.o.Replica.Spread(r.Context())
 		}
 		c.answer(a)
 	})

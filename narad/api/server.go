@@ -48,6 +48,7 @@ type Options struct {
 	Producer Producer
 	Consumer Consumer
 	Health   Health
+	Replica  Replica // nil: the metadata is never behind
 	Audit    *audit.Log
 	Logger   *slog.Logger
 	Limits   Limits

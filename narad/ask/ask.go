@@ -33,6 +33,9 @@ type Nodes struct {
 	Client *peer.Client             // nil on a node without peers
 	Dead   func(member string) bool // tells whether a member counts as dead
 	Now    func() time.Time         // the wall clock
+
+	catchUps rounds
+	late     slowNodes // to apply a change
 }
 
 // Call calls an op of another member; the answer lies in room when that is large enough. Errors are those of peer.Client.Call; one that was not
@@ -118,25 +121,6 @@ func (n *Nodes) everybody() []string {
 // others is everybody but this node.
 func (n *Nodes) others() []string {
 	return slices.DeleteFunc(n.everybody(), func(id string) bool { return id == n.ID })
-}
-
-// Current returns once this replica holds everything that was committed before the call: behind a barrier when the node leads, else
-// behind one that it asked the leader for. What the replica says then, the leader confirms.
-func (n *Nodes) Current(ctx context.Context) error {
-	if n.Meta.IsLeader() {
-		return n.Meta.Barrier(ctx)
-	}
-	id, _, ok := n.Meta.Leader()
-	if !ok || id == n.ID {
-		return errNoLeader
-	}
-	b, err := opBarrier.ask(ctx, n, id, struct{}{}, barrierWait)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, barrierWait)
-	defer cancel()
-	return n.Meta.WaitApplied(ctx, b.Index)
 }
 
 // away turns what kept an owner from answering into what a client may know: a refusal as it is, 503 when nothing was done, 502 when

@@ -26,6 +26,15 @@ type consumeAsk struct {
 	Most      int    `json:"most,omitempty"`
 	WaitMS    int64  `json:"wait_ms,omitempty"`
 	Wait      string `json:"wait,omitempty"` // a name by which verbEnd ends it
+	Applied   uint64 `json:"applied,omitempty"`
+}
+
+// partition is the one that is asked for, 0 for any.
+func (q *consumeAsk) partition() int {
+	if q.Partition == nil {
+		return 0
+	}
+	return *q.Partition
 }
 
 type consumed struct {
@@ -53,7 +62,7 @@ type Consumer struct {
 
 	turn atomic.Uint64 // whose partitions a consume looks at first
 	wait atomic.Uint64 // names the last wait at an owner
-	slow slowOwners
+	slow slowNodes
 }
 
 // owner is the node that owns a partition; "" when the queue of this node is to answer, which refuses what is wrong with the request.
@@ -216,9 +225,10 @@ func (c *Consumer) from(ctx context.Context, owner string, ask consumeAsk, longe
 	if owner == c.Nodes.ID {
 		return c.Nodes.Queues.Consume(ctx, ask.Topic, ask.Partition, ask.Most, wait)
 	}
+	ask.Applied = c.Nodes.Meta.Applied()
 	a, err := opConsume.ask(ctx, c.Nodes, owner, ask, wait+longer)
 	if ctx.Err() == nil {
-		c.slow.note(owner, err)
+		c.slow.note(owner, grpcstatus.Code(err) == codes.DeadlineExceeded)
 	}
 	return a.Deliveries, away(err, owner, false)
 }
@@ -229,7 +239,8 @@ func (c *Consumer) Replay(ctx context.Context, topic string, p int, offset int64
 	if owner == "" {
 		return c.Nodes.Queues.Replay(ctx, topic, p, offset)
 	}
-	a, err := opReplay.ask(ctx, c.Nodes, owner, consumeAsk{Topic: topic, TopicID: t.ID, Partition: &p, Offset: offset}, settleWait)
+	ask := consumeAsk{Topic: topic, TopicID: t.ID, Partition: &p, Offset: offset, Applied: c.Nodes.Meta.Applied()}
+	a, err := opReplay.ask(ctx, c.Nodes, owner, ask, settleWait)
 	if err != nil || len(a.Deliveries) == 0 {
 		return nil, away(err, owner, true)
 	}
@@ -271,29 +282,29 @@ const (
 	quietTime = 5 * time.Second // how long an owner that did not answer in time is left out then
 )
 
-// slowOwners remembers which owners did not answer a consume in time. A node that hangs counts as dead after 30 s only, and until then each consume of
-// any partition would wait for it.
-type slowOwners struct {
+// slowNodes remembers which nodes did not answer in time. A node that hangs counts as dead after 30 s only, and until then each consume of
+// any partition, and each change, would wait for it.
+type slowNodes struct {
 	mu    sync.Mutex           // guards until
 	until map[string]time.Time // no entry for one that answered last time
 }
 
 // note takes the result of a question.
-func (s *slowOwners) note(owner string, err error) {
+func (s *slowNodes) note(node string, late bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if grpcstatus.Code(err) != codes.DeadlineExceeded {
-		delete(s.until, owner)
+	if !late {
+		delete(s.until, node)
 		return
 	}
 	if s.until == nil {
 		s.until = map[string]time.Time{}
 	}
-	s.until[owner] = time.Now().Add(quietTime)
+	s.until[node] = time.Now().Add(quietTime)
 }
 
-func (s *slowOwners) has(owner string) bool {
+func (s *slowNodes) has(node string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return time.Now().Before(s.until[owner])
+	return time.Now().Before(s.until[node])
 }

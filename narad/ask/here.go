@@ -3,6 +3,7 @@ package ask
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,8 +42,10 @@ type Here struct {
 	Runner  *fanout.Runner
 	Members *cluster.Membership
 	Links   *link.Service
+	Serving func() bool // tells whether the node was current once, and takes records
 
-	whole    atomic.Bool // every part is there
+	whole    atomic.Bool   // every part is there
+	passed   atomic.Uint64 // the last term in which this node passed a barrier as the leader
 	commits  commitLines
 	waits    waits
 	draining sync.Mutex // nothing reads this node's member record and opens or closes the ingress by it at once with another
@@ -50,7 +53,8 @@ type Here struct {
 
 // The ops in JSON. Packages cluster, link and move have more.
 var (
-	opBarrier        = op[struct{}, barrier]{"Barrier", (*Here).barrier}
+	opBarrier        = op[barrierAsk, barrier]{"Barrier", (*Here).barrier}
+	opProduce        = op[produceAsk, struct{}]{"Produce", (*Here).produce}
 	opConsume        = op[consumeAsk, consumed]{"Consume", (*Here).consume}
 	opReplay         = op[consumeAsk, consumed]{"Replay", (*Here).replay}
 	opSettle         = op[settleAsk, struct{}]{"Settle", (*Here).settle}
@@ -87,6 +91,7 @@ func (h *Here) Handle(s *peer.Server, older bool) {
 		return
 	}
 	s.Handle(link.OpRemoteWrite, h.remoteWrite)
+	opProduce.handle(s, h)
 	opCursorStats.handle(s, h)
 	opIngressBacklog.handle(s, h)
 	opNodeStatus.handle(s, h)
@@ -126,9 +131,15 @@ func (o op[Q, A]) handle(s *peer.Server, h *Here) {
 	}))
 }
 
-// topic is the topic incarnation that this node is asked about.
-func (h *Here) topic(id string) (meta.Topic, error) {
+// topic is the topic incarnation that this node is asked about. If it lacks the topic or one of the partitions, it first applies what the asking node has.
+func (h *Here) topic(ctx context.Context, id string, applied uint64, partitions ...int) (meta.Topic, error) {
 	t, ok := h.Meta.TopicByID(id)
+	if !ok || slices.ContainsFunc(partitions, func(p int) bool { return p >= t.Partitions }) {
+		if err := h.reach(ctx, applied); err != nil {
+			return t, err
+		}
+		t, ok = h.Meta.TopicByID(id)
+	}
 	if !ok {
 		return t, wire.Refuse(wire.Unavailable, "the owner knows another state of the topic; try again").After(time.Second)
 	}
@@ -143,18 +154,6 @@ func (h *Here) reach(ctx context.Context, applied uint64) error {
 		return wire.Refuse(wire.Unavailable, "this node is behind the one that asks").After(time.Second)
 	}
 	return nil
-}
-
-// barrier is the answer to Barrier: everything up to this index was committed before the question came.
-type barrier struct {
-	Index uint64 `json:"index"`
-}
-
-func (h *Here) barrier(ctx context.Context, _ struct{}) (barrier, error) {
-	if err := h.Meta.Barrier(ctx); err != nil {
-		return barrier{}, err
-	}
-	return barrier{h.Meta.Applied()}, nil
 }
 
 // lend answers the target of a move that asks for records.

@@ -11,7 +11,7 @@ import (
 
 // consume answers another node. What was leased for a caller that has gone is given back at once.
 func (h *Here) consume(ctx context.Context, q consumeAsk) (consumed, error) {
-	if _, err := h.topic(q.TopicID); err != nil {
+	if _, err := h.topic(ctx, q.TopicID, q.Applied, q.partition()); err != nil {
 		return consumed{}, err
 	}
 	waiting, done := h.waits.begin(ctx, q.Wait)
@@ -30,7 +30,7 @@ func (h *Here) consume(ctx context.Context, q consumeAsk) (consumed, error) {
 }
 
 func (h *Here) replay(ctx context.Context, q consumeAsk) (consumed, error) {
-	if _, err := h.topic(q.TopicID); err != nil {
+	if _, err := h.topic(ctx, q.TopicID, q.Applied, q.partition()); err != nil {
 		return consumed{}, err
 	}
 	if q.Partition == nil {

@@ -17,6 +17,7 @@ type statsAsk struct {
 	TopicID    string `json:"topic_id"`
 	Partitions []int  `json:"partitions"`
 	From       string `json:"from,omitempty"` // of StartOffsets
+	Applied    uint64 `json:"applied,omitempty"`
 }
 
 type statsAnswer struct {
@@ -24,16 +25,16 @@ type statsAnswer struct {
 	Offsets []int64               `json:"offsets,omitempty"` // one per partition that was asked for
 }
 
-func (h *Here) stats(_ context.Context, q statsAsk) (a statsAnswer, err error) {
-	t, err := h.topic(q.TopicID)
+func (h *Here) stats(ctx context.Context, q statsAsk) (a statsAnswer, err error) {
+	t, err := h.topic(ctx, q.TopicID, q.Applied, q.Partitions...)
 	if err == nil {
 		a.Stats, err = h.Owned.Stats(&t, q.Partitions)
 	}
 	return a, err
 }
 
-func (h *Here) startOffsets(_ context.Context, q statsAsk) (a statsAnswer, err error) {
-	t, err := h.topic(q.TopicID)
+func (h *Here) startOffsets(ctx context.Context, q statsAsk) (a statsAnswer, err error) {
+	t, err := h.topic(ctx, q.TopicID, q.Applied, q.Partitions...)
 	if err == nil {
 		a.Offsets, err = h.Owned.StartOffsets(&t, q.Partitions, q.From)
 	}
@@ -42,7 +43,7 @@ func (h *Here) startOffsets(_ context.Context, q statsAsk) (a statsAnswer, err e
 
 // Stats asks the owner of partitions for their numbers.
 func (n *Nodes) Stats(ctx context.Context, node string, t meta.Topic, partitions []int) ([]wire.PartitionStats, error) {
-	a, err := opPartitionStats.ask(ctx, n, node, statsAsk{TopicID: t.ID, Partitions: partitions}, askWait)
+	a, err := opPartitionStats.ask(ctx, n, node, statsAsk{TopicID: t.ID, Partitions: partitions, Applied: n.Meta.Applied()}, askWait)
 	return a.Stats, err
 }
 
@@ -61,7 +62,7 @@ var errShortAnswer = errors.New("the owner answered for fewer partitions than it
 func (n *Nodes) StartOffsets(ctx context.Context, parent meta.Topic, from string) ([]int64, error) {
 	questions := map[string]statsAsk{}
 	for node, ps := range byOwner(&parent) {
-		questions[node] = statsAsk{TopicID: parent.ID, Partitions: ps, From: from}
+		questions[node] = statsAsk{TopicID: parent.ID, Partitions: ps, From: from, Applied: n.Meta.Applied()}
 	}
 	answers, failed := opStartOffsets.askEach(ctx, n, questions, askWait)
 	err := errors.Join(slices.Collect(maps.Values(failed))...)

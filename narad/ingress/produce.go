@@ -19,6 +19,9 @@ const (
 	reasonRemote  = "remote_child"
 )
 
+// ErrFailed is wrapped by the error of each produce once the write-ahead log has failed.
+var ErrFailed = seglog.ErrFailed
+
 // roundRobins bounds the topics whose turn is remembered; forgetting one restarts its round.
 const roundRobins = 4096
 
@@ -63,7 +66,7 @@ func (i *Ingress) unstored(err error) error {
 		return wire.Refuse(wire.Unavailable, "the disk is full, nothing was stored")
 	case errors.Is(err, seglog.ErrTooLarge):
 		return wire.Refuse(wire.TooLarge, "message too large")
-	case errors.Is(err, seglog.ErrFailed):
+	case errors.Is(err, ErrFailed):
 		i.o.Observer.Failed()
 	}
 	return fmt.Errorf("ingress: %w", err)

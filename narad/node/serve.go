@@ -3,11 +3,11 @@ package node
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"net/http"
 	"net/http/pprof"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -37,8 +37,8 @@ func (n *Node) serve(context.Context) error {
 	server := api.New(api.Options{
 		Control: n.control, Users: n.users, Topics: n.topics, Listing: n.nodes, Links: links, Remotes: links,
 		Moves: &cluster.Moves{Meta: n.meta, Dead: n.member.dead, Current: n.nodes.Current}, Members: ask.Members{Nodes: n.nodes, Log: n.log},
-		Producer: n.here.Ingress, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, n.metrics.Topics},
-		Health: n, Audit: audit.New(n.log), Logger: n.log, Older: n.o.Older,
+		Producer: &ask.Producer{Nodes: n.nodes}, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, n.metrics.Topics},
+		Replica: n.nodes, Health: n, Audit: audit.New(n.log), Logger: n.log, Older: n.o.Older,
 		Limits: api.Limits{
 			BatchBytesInFlight: h.MaxBatchBodyBytesInFlight, ConsumesPerIdentity: cmp.Or(h.MaxConsumeInFlightPerUser, math.MaxInt),
 			ProducesPerIdentity: h.MaxProduceInFlightPerUser,
@@ -69,6 +69,7 @@ func (n *Node) serve(context.Context) error {
 		return err
 	}
 	n.front.addr = addr
+	n.here.Serving = n.status.current.Load
 	n.here.Open()
 	return nil
 }
@@ -134,7 +135,7 @@ var (
 
 // Ready returns nil when a leader was heard of within 5 s, a login works and the other nodes know this one (api.Health).
 func (n *Node) Ready(context.Context) (degraded string, err error) {
-	if err := errors.Join(n.Failure(), n.here.Ingress.Failed()); err != nil {
+	if err := n.Failure(); err != nil {
 		return "", err
 	}
 	if !n.member.hears() {
@@ -152,5 +153,9 @@ func (n *Node) Ready(context.Context) (degraded string, err error) {
 	if _, ok := n.meta.Member(n.id); !ok { // the others cannot reach it, and the release gate is closed
 		return "", errNoMember
 	}
-	return n.owned.degraded(), nil
+	degraded = n.owned.degraded()
+	if n.here.Ingress.Failed() != nil {
+		degraded = strings.TrimSuffix("the ingress log takes no records until the next start; "+degraded, "; ")
+	}
+	return degraded, nil
 }

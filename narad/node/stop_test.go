@@ -111,7 +111,7 @@ func TestAStopWithoutTime(t *testing.T) {
 // A WAL that has failed takes no records until the next start, and the node says so; nothing that was acknowledged is gone.
 //
 // covers: health-and-metrics, accepted-survives
-func TestAFailedWALIsNotReady(t *testing.T) {
+func TestAFailedWALIsDegraded(t *testing.T) {
 	inBubble(t, func(t *testing.T, b *bubble) {
 		m := b.single("orders")
 		m.produce("orders", "k", "first")
@@ -119,8 +119,9 @@ func TestAFailedWALIsNotReady(t *testing.T) {
 		err := m.client().Produce(t.Context(), "orders", []byte("second"), client.ProduceOptions{})
 		require.ErrorContains(t, err, "500")
 		status, body := m.get("/readyz", false)
-		require.Equal(t, http.StatusServiceUnavailable, status)
-		require.NotContains(t, body, "/node-1", "the cause is for the log")
+		require.Equal(t, http.StatusOK, status)
+		require.JSONEq(t, `{"status":"ready","degraded":"the ingress log takes no records until the next start"}`, body)
+		require.Equal(t, 500, m.answers(`POST topics/orders/produce 1`))
 		_, page := m.get("/metrics", true)
 		require.Contains(t, page, "narad_ingress_wal_failed 1\n")
 		require.Equal(t, []string{"first"}, m.consume("orders", 1), "consumers go on")
