@@ -8,7 +8,8 @@ import (
 
 // Churn has a topic of the source come, change and go beside the load, with a child and a user of its own, so many times.
 type Churn struct {
-	Rounds int `yaml:"rounds"`
+	Rounds int  `yaml:"rounds"`
+	Roam   bool `yaml:"roam,omitempty"` // each request goes to the next node, right after the answer before it
 }
 
 // ChurnPrefix begins the names of the churn's topics and users.

@@ -75,6 +75,7 @@ var judged = map[string]func(*scenarios.Scenario) bool{
 	invariant.NameAcked:      consumes,
 	invariant.NameEmptied:    consumes,
 	invariant.NameFlowing:    consumes,
+	invariant.NameAlike:      func(s *scenarios.Scenario) bool { return s.Churn != nil && s.Churn.Roam },
 	invariant.NameChurn:      func(s *scenarios.Scenario) bool { return s.Churn != nil && s.Churn.Rounds > 0 },
 	invariant.NameChildren:   copies,
 	invariant.NameMetrics:    func(s *scenarios.Scenario) bool { return len(s.Expect.Metrics) > 0 },

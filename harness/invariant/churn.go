@@ -23,8 +23,8 @@ var churned = judge{
 				continue
 			}
 			cut[p.Topic] = true
-			if !p.Open || s.Facts.Virtual && !meets(trouble, p.Round, p.At) {
-				f.breaks(p.Topic, "%s: %s was answered %s by %s at %s of the run, not %s", p.Topic, p.Step, p.Got, p.Node, moment(p.At), p.Want)
+			if !p.Roams && (!p.Open || s.Facts.Virtual && !meets(trouble, p.Round, p.At)) { // one that roams has a judge of its own
+				misanswered(f, &p)
 			}
 		}
 		gone := map[string]bool{}
@@ -42,4 +42,8 @@ var churned = judge{
 		}
 		f.looked = fmt.Sprintf("%s, %s cut short", many(len(s.Facts.Churn), "request"), many(len(cut), "round"))
 	},
+}
+
+func misanswered(f *finding, p *ledger.Trial) {
+	f.breaks(p.Topic, "%s: %s was answered %s by %s at %s of the run, not %s", p.Topic, p.Step, p.Got, p.Node, moment(p.At), p.Want)
 }

@@ -40,6 +40,7 @@ var judges = []judge{
 	flowing,
 	childrenComplete,
 	churned,
+	alike,
 	states,
 	metrics,
 	looks,

@@ -17,5 +17,6 @@ type Trial struct {
 	Step  string `json:"step"`
 	Want  string `json:"want"`
 	Got   string `json:"got"`
-	Open  bool   `json:"open,omitempty"` // a fault explains Got as well: no answer, "try again", records that are late
+	Roams bool   `json:"roams,omitempty"` // the request before it went to another node
+	Open  bool   `json:"open,omitempty"`  // a fault explains Got as well: no answer, "try again", records that are late
 }

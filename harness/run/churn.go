@@ -64,9 +64,17 @@ func (c *churn) live(ctx context.Context, l *life) bool {
 	for _, load := range loads(c.s) {
 		pause = max(pause, load.Ends()/time.Duration(c.Rounds*len(trials)))
 	}
+	if c.Roam { // a pause would let every node catch up, so all of them come at the end
+		end := time.Now().Add(pause * time.Duration(len(trials)))
+		defer func() { sleep(c.hurry, time.Until(end)) }()
+		pause = 0
+	}
 	for i, p := range trials {
 		sleep(c.hurry, pause)
-		line := ledger.Trial{Round: began, Node: l.node.Name(), Topic: l.name, Step: p.step, Want: strconv.Itoa(p.status) + p.shows}
+		if nodes := c.sources(); c.Roam {
+			l.node = nodes[(l.round+i)%len(nodes)]
+		}
+		line := ledger.Trial{Round: began, Node: l.node.Name(), Topic: l.name, Step: p.step, Want: strconv.Itoa(p.status) + p.shows, Roams: c.Roam}
 		l.shown, l.late = "", false
 		a := c.try(ctx, l.node, p.request, p.status)
 		line.At, line.Got = c.now(), strconv.Itoa(a.Status)+l.shown

@@ -14,8 +14,7 @@ import (
 	"narad.example/narad/wire"
 )
 
-// life is one round of the churn: a topic, its child and its user from their creation to their deletion. All of it is asked of one node, which
-// knows each change that it has answered.
+// life is one round of the churn: a topic, its child and its user from their creation to their deletion.
 type life struct {
 	name      string
 	round     int
