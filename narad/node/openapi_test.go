@@ -137,21 +137,24 @@ func (v tour) until(request, text string) {
 	require.Contains(v.t, answer, text, request)
 }
 
-// race sends a change twice at once, of which one comes too late: the leader sleeps until both are on their way to it.
+// race sends a change several times at once, of which some come too late: the leader sleeps until all are on their way to it.
 func (v tour) race(leader *machine, request string) {
 	v.t.Helper()
-	var results [2]exchange
-	var both sync.WaitGroup
+	var results [6]exchange
+	var all sync.WaitGroup
 	leader.host.Freeze(true)
 	for i := range results {
-		both.Go(func() { results[i] = v.send(request) })
+		all.Go(func() { results[i] = v.send(request) })
 	}
 	time.Sleep(10 * time.Millisecond)
 	leader.host.Freeze(false)
-	both.Wait()
-	first, _ := v.check(results[0])
-	second, _ := v.check(results[1])
-	assert.Equal(v.t, http.StatusConflict, max(first, second), request)
+	all.Wait()
+	var statuses []int
+	for _, e := range results {
+		status, _ := v.check(e)
+		statuses = append(statuses, status)
+	}
+	assert.Contains(v.t, statuses, http.StatusConflict, request)
 }
 
 func textOf(answer, field string) string {
