@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -40,13 +41,16 @@ func fillConsumers(s *Scenario) {
 // enrich has the broker used as people do, in a sound file that has no matrix and says nothing of consumers. Each part is left out where it would
 // change what the file is about.
 func enrich(s *Scenario) {
-	if len(s.Source.Older) > 0 || slices.ContainsFunc(s.Steps, func(st Step) bool { return Moves(st.Action) }) {
+	if len(s.Source.Older) > 0 || s.Source.Config["topic"] != nil || countsAllTopics(s) {
+		return
+	}
+	if slices.ContainsFunc(s.Steps, func(st Step) bool { return Moves(st.Action) }) {
 		return // more partitions would be more to move
 	}
 	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Disk != nil && f.Disk.Fault != "power_loss" }) {
 		return // the fault would meet other files than it means
 	}
-	if s.Churn == nil && namedLike(s, ChurnPrefix) == "" && !slices.ContainsFunc(s.Expect.Logs, ofAnyTopic) {
+	if s.Churn == nil && namedLike(s, ChurnPrefix) == "" {
 		s.Churn = &Churn{Rounds: plainRounds}
 	}
 	if len(s.Links) > 0 && !particular(s) {
@@ -54,16 +58,20 @@ func enrich(s *Scenario) {
 	}
 }
 
-// ofAnyTopic tells whether the churn might write a line that is counted.
-func ofAnyTopic(l LogLines) bool { return !strings.HasPrefix(l.Message, "remote") }
+// countsAllTopics tells whether a scenario expects log lines or metrics to which one more topic may add.
+func countsAllTopics(s *Scenario) bool {
+	names := slices.Collect(maps.Keys(s.Expect.Metrics))
+	for i := range s.Steps {
+		names = slices.AppendSeq(names, maps.Keys(s.Steps[i].Shows))
+	}
+	ofAll := func(name string) bool {
+		return strings.HasPrefix(name, "partitions_") || strings.HasPrefix(name, "narad_") && !strings.Contains(name, "_remote")
+	}
+	return slices.ContainsFunc(names, ofAll) || slices.ContainsFunc(s.Expect.Logs, func(l LogLines) bool { return !strings.HasPrefix(l.Message, "remote") })
+}
 
 // particular tells whether a scenario counts or aims at something that other records or more cursors would change.
 func particular(s *Scenario) bool {
-	for name := range s.Expect.Metrics {
-		if !strings.HasPrefix(name, "narad_remote_") {
-			return true
-		}
-	}
 	return s.Target.Fake != nil || len(s.Steps)+len(s.Relax)+len(s.Expect.Logs)+len(s.Expect.Requests) > 0 ||
 		slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Clock != nil })
 }
@@ -82,7 +90,7 @@ func vary(s *Scenario, topic string) {
 	}
 	if t, known := s.Topics[topic]; known && len(s.Topics) == 1 && t.Retention == 0 && records <= plainRecords && namedLike(s, "local-") == "" {
 		s.Topics["local-child"] = Topic{Partitions: t.Partitions, Parent: topic}
-		s.Topics["local-delayed"] = Topic{Partitions: 4, Parent: topic, Delay: plainDelay}
+		s.Topics["local-delayed"] = Topic{Partitions: 6, Parent: topic, Delay: plainDelay}
 	}
 }
 

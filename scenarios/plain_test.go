@@ -11,7 +11,8 @@ func TestWhatAScenarioGetsUnasked(t *testing.T) {
 	for more, want := range map[string]struct{ churn, varied bool }{
 		"":                   {true, true},
 		"churn: {rounds: 0}": {false, true},
-		"consumers: []":      {false, false},
+		`expect: {metrics: {narad_topics_total: "== 3"}}`: {false, false},
+		"consumers: []": {false, false},
 		"steps: [{at: 1s, action: test, link: copy}]": {true, false},
 	} {
 		s, err := Parse("x.yaml", []byte(plain+more))

@@ -37,7 +37,7 @@ var audit = judge{
 		for o := range where(s.Operations, func(o *ledger.Operation) bool { return o.Kind != ledger.KindProduce }) {
 			known[o.RequestID] = o
 			switch {
-			case o.Action == "" || o.Status == http.StatusUnauthorized:
+			case o.Action == "" || o.Status == http.StatusUnauthorized || o.Text == "this node is starting": // the node does not know who asked
 			case o.Outcome == ledger.Unknown:
 				unanswered(s, f, o, ingress[o.RequestID], leader[o.RequestID])
 			default:

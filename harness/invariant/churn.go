@@ -31,7 +31,7 @@ var churned = judge{
 		for o := range where(s.Operations, func(o *ledger.Operation) bool {
 			return o.Kind == ledger.KindAside && strings.HasPrefix(o.Action, "topic.")
 		}) {
-			gone[o.Target] = o.Action == "topic.delete" && o.Outcome == ledger.Acknowledged && !cut[o.Target]
+			gone[o.Target] = o.Action == "topic.delete" && o.Outcome == ledger.Acknowledged && !cut[strings.TrimSuffix(o.Target, "-child")]
 		}
 		for _, r := range s.Facts.Rest {
 			for topic := range r.Topics {

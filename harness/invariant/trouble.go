@@ -12,7 +12,7 @@ import (
 const recovery = 35_000
 
 // troubleAtSource are the times in which the source owes safety alone, and no speed: its faults with the recovery from them, and all from the first
-// step on that moves partitions. What breaks the way to the target, or the target, is none of the source's trouble.
+// move of a partition on. What breaks the way to the target, or the target, is none of the source's trouble.
 func troubleAtSource(s *ledger.Scenario) (all []period) {
 	for i := range s.Faults {
 		if f := &s.Faults[i]; strings.HasPrefix(f.On, "source") && f.On != "source>target" {

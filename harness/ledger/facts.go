@@ -37,7 +37,7 @@ type Facts struct {
 	Churn    []Trial    `json:"churn,omitempty"`
 	Rest     []Rest     `json:"rest,omitempty"` // of every node; none when the run did not drain
 
-	MovesFrom *int64             `json:"moves_from_ms,omitempty"` // of the load's time: the first step that moves partitions
+	MovesFrom *int64             `json:"moves_from_ms,omitempty"` // of the load's time: from when partitions may have moved
 	Oldest    map[string][]int64 `json:"oldest,omitempty"`        // by topic of the source and partition: the first offset that could be read back at the end
 
 	CatchUps []CatchUp `json:"catch_ups,omitempty"`

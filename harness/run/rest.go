@@ -46,6 +46,7 @@ func (p *play) restOf(ctx context.Context, nodes []cluster.Node) ([]ledger.Rest,
 			return nil, err
 		}
 		r := ledger.Rest{Node: n.Name(), At: p.now(), Metrics: readMetrics(page, invariant.ReadAtRest()...), Topics: map[string]int{}}
+		p.sampler.noteMoves(n, r.Metrics)
 		for _, t := range listing.Topics {
 			if r.Topics[t.Name] = t.Partitions; t.Remote != nil {
 				r.Topics[t.Name] = 0

@@ -183,8 +183,23 @@ func (p *sampler) lookAt(ctx context.Context, n cluster.Node) ledger.Sample {
 	if page, err := n.Metrics(ctx); err == nil {
 		s.Silent, s.Metrics = false, readMetrics(page, compared(p.s)...)
 		s.Backlog = int64(s.Metrics[backlogMetric])
+		p.noteMoves(n, s.Metrics)
 	}
 	return s
+}
+
+// noteMoves writes down that the source moves partitions, which it also does unasked to even out its members. That began after the last sample.
+func (p *sampler) noteMoves(n cluster.Node, metrics map[string]float64) {
+	for series, v := range metrics {
+		if v > 0 && n.Side() == cluster.Source && strings.HasPrefix(series, "narad_moves_") {
+			before, _ := p.last()
+			p.change(func(f *ledger.Facts) {
+				if at := max(0, before.at.Sub(p.epoch).Milliseconds()-2*lookLimit.Milliseconds()-f.Phases.LoadStart); f.MovesFrom == nil || at < *f.MovesFrom {
+					f.MovesFrom = &at
+				}
+			})
+		}
+	}
 }
 
 // lookAtLinks reads the children listing of every parent with a link.
@@ -324,7 +339,7 @@ func (p *sampler) accepted(ctx context.Context) (n int64, err error) {
 }
 
 // kept are the metrics that a sample always keeps, beside those that the scenario names; their histograms' buckets are left out.
-var kept = []string{"narad_remote_", "narad_fanout_", "narad_ingress_", "narad_errors_total"}
+var kept = []string{"narad_remote_", "narad_fanout_", "narad_ingress_", "narad_errors_total", "narad_moves_total", "narad_moves_inflight"}
 
 const backlogMetric = "narad_ingress_dispatch_backlog_records"
 
