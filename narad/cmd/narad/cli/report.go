@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -144,15 +145,32 @@ func (r *report) readRemotes(ctx context.Context, c *client.Client) error {
 // histogram is a series of one: http_request_duration_seconds_bucket{...}.
 var histogram = regexp.MustCompile(`^\w+_(bucket|sum|count)\b`)
 
-// readMetrics keeps the series of the broker and its process that are not 0, without histograms and those of single partitions.
+var ofTopic = regexp.MustCompile(`^(\w+)\{(?:partition="\d+",)?topic="[^"]*"\} (\S+)$`)
+
+// readMetrics keeps the series of the broker and its process that are not 0, without histograms and those of single partitions. What is counted by
+// topic is added up, and of ages the highest is kept.
 func (r *report) readMetrics(ctx context.Context, c *client.Client) error {
 	body, err := c.Metrics(ctx)
+	totals := map[string]float64{}
 	for s := range strings.Lines(string(body)) {
 		s = strings.TrimSpace(s)
 		ours := strings.HasPrefix(s, "narad_") || strings.HasPrefix(s, "process_")
-		if ours && !strings.HasSuffix(s, " 0") && !histogram.MatchString(s) && !strings.Contains(s, `partition="`) {
+		if !ours || strings.HasSuffix(s, " 0") || histogram.MatchString(s) {
+			continue
+		}
+		if m := ofTopic.FindStringSubmatch(s); m != nil {
+			v, _ := strconv.ParseFloat(m[2], 64) // what is no number adds nothing
+			if strings.HasSuffix(m[1], "_age_seconds") {
+				totals[m[1]] = max(totals[m[1]], v)
+			} else {
+				totals[m[1]] += v
+			}
+		} else if !strings.Contains(s, `partition="`) {
 			r.Metrics = append(r.Metrics, s)
 		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(totals)) {
+		r.Metrics = append(r.Metrics, name+" "+strconv.FormatFloat(totals[name], 'f', -1, 64))
 	}
 	return err
 }

@@ -43,7 +43,9 @@ func whole() pages {
 		"/v1/topics/orders/children": `{"children":[{"name":"copy","remote":"dr","state":"rejected_record","lag_messages":5,"blocked_at":{"partition":1,"offset":9,"state":"rejected_record"}}]}`,
 		"/v1/remotes": `{"remotes":[{"name":"dr","url":"https://HIDDEN","username":"HIDDEN","password":{"fingerprint":"HIDDEN"},"created_by":"HIDDEN",
 			"nodes":[{"node":"n1","state":"ready","fingerprint":"HIDDEN","key_version":"HIDDEN","last_error":"none"}]}]}`,
-		"/metrics": "# HELP narad_x x\nnarad_raft_has_leader 1\nnarad_nack_total 0\nnarad_lag{partition=\"1\"} 4\nnarad_s_bucket{le=\"1\"} 2\nnarad_s_sum 2\ngo_threads 4\n",
+		"/metrics": "narad_inflight_size{partition=\"0\",topic=\"a\"} 2\nnarad_inflight_size{partition=\"1\",topic=\"b\"} 3\n" +
+			"narad_age_seconds{topic=\"a\"} 7\nnarad_age_seconds{topic=\"b\"} 4\n" +
+			"# HELP narad_x x\nnarad_raft_has_leader 1\nnarad_nack_total 0\nnarad_lag{partition=\"1\"} 4\nnarad_s_bucket{le=\"1\"} 2\nnarad_s_sum 2\ngo_threads 4\n",
 	}
 }
 
@@ -74,7 +76,7 @@ func TestReport(t *testing.T) {
 		require.Empty(t, r.NotRead)
 		require.Equal(t, "v0", r.Version)
 		require.Len(t, r.Topics[0].Partitions, 2)
-		require.Equal(t, []string{"narad_raft_has_leader 1"}, r.Metrics)
+		require.Equal(t, []string{"narad_raft_has_leader 1", "narad_age_seconds 7", "narad_inflight_size 5"}, r.Metrics)
 	})
 }
 
