@@ -215,7 +215,9 @@ func (l *load) take(ctx context.Context, drained <-chan struct{}) error {
 			return nil
 		}
 		n, err := l.consumed.request(ctx, func(ctx context.Context) (n, size int, err error) {
-			ms, err := l.client.ConsumeBatch(ctx, l.topic, min(l.batch, maxLeases), client.ConsumeOptions{Wait: consumeWait})
+			const perUser = 1024 // records that a node lets one user wait for by default
+			most := min(l.batch, maxLeases, max(1, perUser/l.clients))
+			ms, err := l.client.ConsumeBatch(ctx, l.topic, most, client.ConsumeOptions{Wait: consumeWait})
 			if err != nil || len(ms) == 0 {
 				return 0, 0, err
 			}
