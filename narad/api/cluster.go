@@ -46,10 +46,30 @@ func workerOf(mv *wire.Move, members []wire.Member) (worker *wire.MoveWorker, mi
 	return nil, cmp.Or(missing, "node "+mv.To+" has not begun the move yet, or has just ended it")
 }
 
-func abortMove(c *call) (answer, error) {
+func movedPartition(c *call) (int, error) {
 	p, err := strconv.Atoi(c.r.PathValue("partition"))
 	if err != nil || p < 0 {
-		return answer{}, wire.Refuse(wire.Invalid, "partition must be a number from 0 on")
+		return 0, wire.Refuse(wire.Invalid, "partition must be a number from 0 on")
+	}
+	return p, nil
+}
+
+func startMove(c *call, req wire.StartMove) (answer, error) {
+	p, err := movedPartition(c)
+	if err != nil {
+		return answer{}, err
+	}
+	if req.To == "" {
+		return answer{}, wire.Refuse(wire.Invalid, "to must name a member")
+	}
+	m, err := c.s.o.Mover.Start(c.ctx(), c.r.PathValue("topic"), p, req.To)
+	return answer{status: http.StatusAccepted, body: m}, err
+}
+
+func abortMove(c *call) (answer, error) {
+	p, err := movedPartition(c)
+	if err != nil {
+		return answer{}, err
 	}
 	a, err := c.s.o.Moves.Abort(c.ctx(), c.r.PathValue("topic"), p)
 	return answer{status: http.StatusAccepted, body: a}, err

@@ -488,6 +488,21 @@ paths:
         '400': {$ref: '#/components/responses/Invalid'}
         '403': {$ref: '#/components/responses/Denied'}
         default: {$ref: '#/components/responses/Common'}
+  /v1/cluster/moves/{topic}/{partition}:
+    parameters: [{$ref: '#/components/parameters/topic'}, {name: partition, in: path, required: true, schema: {type: integer}}]
+    post:
+      operationId: startMove
+      tags: [cluster]
+      summary: Move a partition to another member
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/StartMove'}}}}
+      responses:
+        '202': {description: The move has begun, content: {application/json: {schema: {$ref: '#/components/schemas/Move'}}}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '403': {$ref: '#/components/responses/Denied'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '412': {$ref: '#/components/responses/Precondition'}
+        default: {$ref: '#/components/responses/Common'}
   /v1/cluster/moves/{topic}/{partition}/abort:
     parameters: [{$ref: '#/components/parameters/topic'}, {name: partition, in: path, required: true, schema: {type: integer}}]
     post:
@@ -1075,6 +1090,7 @@ components:
         last_error: {type: string}
         copied_bytes: {type: integer, format: int64}
         blocked: {type: string}
+    StartMove: {type: object, required: [to], properties: {to: {type: string, description: The ID of a member}}}
     AbortedMove:
       type: object
       required: [move, note]

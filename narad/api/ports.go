@@ -43,6 +43,11 @@ type Links interface {
 	Skip(ctx context.Context, c Caller, parent, child string, partition int, offset int64) (wire.Topic, error)
 }
 
+// Mover begins the move of a partition (cluster.Moves).
+type Mover interface {
+	Start(ctx context.Context, topic string, partition int, to string) (wire.Move, error)
+}
+
 // Moves shows the moves of partitions and ends them (cluster.Moves).
 type Moves interface {
 	Moves(ctx context.Context) (wire.Moves, error)

@@ -124,6 +124,7 @@ func routes() []route {
 		{pattern: "DELETE /v1/cluster/members/{member}/decommission", handle: admins(cancelDecommission), event: "cluster.decommission.cancel", target: member},
 		{pattern: "POST /v1/cluster/members/{member}/forget", handle: admins(forgetMember), event: "cluster.forget", target: member},
 		{pattern: "GET /v1/cluster/moves", handle: admins(listMoves)},
+		{pattern: "POST /v1/cluster/moves/{topic}/{partition}", handle: admins(withBody(maxBody, wire.Invalid, startMove)), event: "cluster.move", target: moved},
 		{pattern: "POST /v1/cluster/moves/{topic}/{partition}/abort", handle: admins(abortMove), event: "cluster.move.abort", target: moved},
 
 		{pattern: "POST /v1/remotes", handle: ofRemote(withBody(maxRemotesBody, wire.TooLarge, createRemote)), event: "remote.create"},

@@ -44,6 +44,7 @@ type Options struct {
 	Links    Links
 	Remotes  Remotes
 	Moves    Moves
+	Mover    Mover
 	Members  Members
 	Producer Producer
 	Consumer Consumer

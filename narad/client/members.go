@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"net/http"
+	"strconv"
 
 	"narad.example/narad/wire"
 )
@@ -46,5 +47,15 @@ func (c *members) Forget(ctx context.Context, id string) (wire.Forgotten, error)
 func (c *members) MovesInDetail(ctx context.Context) (wire.Moves, error) {
 	var out wire.Moves
 	_, err := c.do(ctx, request{method: http.MethodGet, path: v1("cluster", "moves"), query: flag("detail", true), want: ok, into: &out})
+	return out, err
+}
+
+// StartMove begins to move a partition to a member.
+func (c *members) StartMove(ctx context.Context, topic string, partition int, to string) (wire.Move, error) {
+	var out wire.Move
+	_, err := c.do(ctx, request{
+		method: http.MethodPost, path: v1("cluster", "moves", topic, strconv.Itoa(partition)), json: wire.StartMove{To: to},
+		want: []int{http.StatusAccepted}, into: &out,
+	})
 	return out, err
 }

@@ -53,13 +53,17 @@ func newSpread(topics []meta.Topic, live []string, dead func(string) bool, waits
 type option struct {
 	topic, partition int
 	from, to         string
-	gap              int // how many more partitions from has than to
-	surplus          int // the same, of this topic
-	parts            int // pairs of parent and child that it separates, less those that it brings together
+	gap              int  // how many more partitions from has than to
+	surplus          int  // the same, of this topic
+	parts            int  // pairs of parent and child that it separates, less those that it brings together
+	pinned           bool // an admin chose where the partition is
 }
 
-// beats prefers what brings no child to its parent, then what evens the nodes most, what separates, and what evens a topic most.
+// beats prefers what is not pinned, then what brings no child to its parent, then what evens the nodes most, what separates, and what evens a topic most.
 func (o option) beats(other option) bool {
+	if o.pinned != other.pinned {
+		return other.pinned
+	}
 	return cmp.Or(min(o.parts, 0)-min(other.parts, 0), o.gap-other.gap, o.parts-other.parts, o.surplus-other.surplus) > 0
 }
 
@@ -101,7 +105,7 @@ func (s *spread) separate() (starts []meta.StartMove) {
 	for _, from := range s.live {
 		for _, to := range s.live {
 			o, ok := s.candidate(from, to)
-			if !ok || o.parts <= 0 || s.room < 2 {
+			if !ok || o.pinned || o.parts <= 0 || s.room < 2 {
 				continue
 			}
 			if o.gap > 0 {
@@ -111,7 +115,7 @@ func (s *spread) separate() (starts []meta.StartMove) {
 			s.where[o.topic][o.partition] = to
 			back, ok := s.candidate(to, from)
 			s.where[o.topic][o.partition] = from
-			if ok && back.parts >= 0 {
+			if ok && !back.pinned && back.parts >= 0 {
 				starts = append(starts, s.take(o), s.take(back))
 			}
 		}
@@ -148,7 +152,7 @@ func (s *spread) candidate(from, to string) (best option, ok bool) {
 			if node != from || s.topics[i].NodeOf(p) != from || s.waits(s.topics[i].ID, p) {
 				continue
 			}
-			o.partition, o.parts = p, 0
+			o.partition, o.parts, o.pinned = p, 0, slices.Contains(s.topics[i].Pinned, p)
 			for _, k := range s.kin[i] {
 				if p < len(s.where[k]) {
 					o.parts += side(s.where[k][p])

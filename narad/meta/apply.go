@@ -63,9 +63,11 @@ func apply(t tx, e Entry) error {
 	case PutMember:
 		p = putMember(t, e)
 	case StartMove:
-		p = startMove(t, e, true)
+		p = startMove(t, e, e.Type())
 	case AddMove:
-		p = startMove(t, StartMove(e), false)
+		p = startMove(t, StartMove(e), e.Type())
+	case PinMove:
+		p = startMove(t, StartMove(e), e.Type())
 	case ClaimMove:
 		p = claimMove(t, e)
 	case FlipMove:

@@ -21,6 +21,9 @@ type StartMove struct {
 // such a StartMove.
 type AddMove StartMove
 
+// PinMove is an AddMove that an admin asked for. The partition is among Topic.Pinned from its flip until it moves again.
+type PinMove StartMove
+
 // ClaimMove replaces the attempt of a move, as a compare-and-set: by a fresh one, which alone may flip then, or by none. A flip of an
 // earlier attempt is refused from then on, however late it comes.
 type ClaimMove struct {
@@ -53,6 +56,9 @@ func (StartMove) Type() EntryType { return TypeStartMove }
 // Type returns TypeAddMove.
 func (AddMove) Type() EntryType { return TypeAddMove }
 
+// Type returns TypePinMove.
+func (PinMove) Type() EntryType { return TypePinMove }
+
 // Type returns TypeClaimMove.
 func (ClaimMove) Type() EntryType { return TypeClaimMove }
 
@@ -62,7 +68,7 @@ func (FlipMove) Type() EntryType { return TypeFlipMove }
 // Type returns TypeEndMove.
 func (EndMove) Type() EntryType { return TypeEndMove }
 
-func startMove(t tx, e StartMove, alone bool) *wire.Problem {
+func startMove(t tx, e StartMove, kind EntryType) *wire.Problem {
 	topic := t.topicID(e.TopicID)
 	switch {
 	case topic == nil:
@@ -79,13 +85,13 @@ func startMove(t tx, e StartMove, alone bool) *wire.Problem {
 	}
 	for _, other := range rows[Topic](t.txn, tableTopics, indexKey) {
 		for _, m := range other.Moves {
-			if alone && other.NodeOf(m.Partition) == e.From {
+			if kind == TypeStartMove && other.NodeOf(m.Partition) == e.From {
 				return wire.Refuse(wire.Conflict, "node %s has a partition on its way out already", e.From)
 			}
 		}
 	}
 	n := *topic
-	n.Moves = append(slices.Clone(topic.Moves), Move{Partition: e.Partition, To: e.To, ID: e.MoveID})
+	n.Moves = append(slices.Clone(topic.Moves), Move{Partition: e.Partition, To: e.To, ID: e.MoveID, Pin: kind == TypePinMove})
 	slices.SortFunc(n.Moves, func(a, b Move) int { return cmp.Compare(a.Partition, b.Partition) })
 	t.put(tableTopics, &n)
 	return nil
@@ -130,6 +136,10 @@ func flipMove(t tx, e FlipMove) *wire.Problem {
 	}
 	n.Nodes = slices.Clone(n.Nodes)
 	n.Nodes[e.Partition] = m.To
+	n.Pinned = slices.DeleteFunc(slices.Clone(n.Pinned), func(partition int) bool { return partition == e.Partition })
+	if m.Pin {
+		n.Pinned = append(n.Pinned, e.Partition)
+	}
 	n.Moves = slices.Delete(n.Moves, at, at+1)
 	t.put(tableTopics, withoutEmpty(&n))
 	return nil
@@ -145,8 +155,11 @@ func endMove(t tx, e EndMove) *wire.Problem {
 	return nil
 }
 
-// withoutEmpty keeps a topic without moves the same as one that never had any, also behind a snapshot.
+// withoutEmpty keeps a topic without moves or pins the same as one that never had any, also behind a snapshot.
 func withoutEmpty(n *Topic) *Topic {
+	if len(n.Pinned) == 0 {
+		n.Pinned = nil
+	}
 	if len(n.Moves) == 0 {
 		n.Moves = nil
 	}

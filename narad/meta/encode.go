@@ -51,6 +51,8 @@ func Decode(b []byte) (Entry, error) {
 		return decode[StartMove](body)
 	case TypeAddMove:
 		return decode[AddMove](body)
+	case TypePinMove:
+		return decode[PinMove](body)
 	case TypeClaimMove:
 		return decode[ClaimMove](body)
 	case TypeFlipMove:

@@ -28,7 +28,8 @@ const (
 	TypeNameCluster  EntryType = 38
 	TypePutSchema    EntryType = 39
 	TypeAddMove      EntryType = 40
-	NewestType                 = TypeAddMove
+	TypePinMove      EntryType = 41
+	NewestType                 = TypePinMove
 	NewestOfRemotes            = TypeUpdateRemote  // what a member must apply before a remote is written
 	NewestOlder                = TypePutRemote - 1 // the newest that a release before remotes applies
 )

@@ -19,8 +19,9 @@ type Topic struct {
 	MaxAckedAhead       int      `json:"max_acked_ahead"`
 	CreatedAt           int64    `json:"created_at"` // Unix seconds
 	Owner               string   `json:"owner,omitempty"`
-	Nodes               []string `json:"nodes,omitempty"` // owner of each partition, by index
-	Moves               []Move   `json:"moves,omitempty"` // in the order of their partitions
+	Nodes               []string `json:"nodes,omitempty"`  // owner of each partition, by index
+	Moves               []Move   `json:"moves,omitempty"`  // in the order of their partitions
+	Pinned              []int    `json:"pinned,omitempty"` // partitions that are where an admin moved them
 
 	Parent        string      `json:"parent,omitempty"`
 	AttachEpoch   string      `json:"attach_epoch,omitempty"` // 16 hex, new for each attach
@@ -53,6 +54,7 @@ type Move struct {
 	To        string `json:"to"`
 	ID        string `json:"id"` // 16 hex, new for each move
 	Attempt   string `json:"attempt,omitempty"`
+	Pin       bool   `json:"pin,omitempty"` // an admin asked for it
 }
 
 // Move returns the move of a partition.

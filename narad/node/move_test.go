@@ -181,6 +181,40 @@ func TestAcksMoveWithThePartition(t *testing.T) {
 	})
 }
 
+// The cluster evens out with another partition than the one that an admin moved, also after a restart, unless the node has no other.
+//
+// covers: cluster-heals
+func TestAnAdminMovesAPartition(t *testing.T) {
+	inBubble(t, func(t *testing.T, b *bubble) {
+		all := b.three()
+		d := b.topic(all, "orders")
+		from, to, third := owner(all, d, 2), owner(all, d, 0), owner(all, d, 1)
+		start := func(partition int, node string) error {
+			_, err := third.client().StartMove(t.Context(), "orders", partition, node)
+			return err
+		}
+		require.ErrorContains(t, start(2, from.name), "already")
+		require.ErrorContains(t, start(2, "n9"), "no such member")
+		from.pinned("orders", 2, "first")
+		require.NoError(t, start(2, to.name))
+		b.moved(all, "orders", 2, to)
+		b.stop(all...)
+		b.start(all...)
+		time.Sleep(2 * time.Minute)
+		b.moved(all, "orders", 0, from)
+		b.moved(all, "orders", 2, to)
+		require.Equal(t, []string{"first"}, third.stored("orders")[2])
+
+		require.NoError(t, start(0, to.name))
+		time.Sleep(2 * time.Minute)
+		require.Equal(t, 1, third.member(to.name).OwnedPartitions)
+		to.kill(false)
+		time.Sleep(45 * time.Second)
+		require.ErrorContains(t, start(1, to.name), to.name+" is dead")
+		require.ErrorContains(t, start(1, "n9"), "no such member")
+	})
+}
+
 // An admin sees a move and ends it, at whichever step it is, through any node: the owner keeps the partition and the copy goes.
 //
 // covers: cluster-heals

@@ -267,6 +267,8 @@ func tourOfMembers(v *tour) {
 		200 POST cluster/members/n1/decommission?dry_run=true => "code":"below_min_voters"
 		409 POST cluster/members/n1/decommission => "code":"below_min_voters"
 		201 POST topics {"name":"orders"}
+		400 POST cluster/moves/orders/0 {}
+		404 POST cluster/moves/orders/0 {"to":"missing"}
 		400 POST cluster/moves/orders/x/abort
 		404 POST cluster/moves/orders/9/abort
 		409 POST cluster/moves/orders/0/abort`)
@@ -275,7 +277,12 @@ func tourOfMembers(v *tour) {
 	v.ask(fmt.Sprintf("202 POST topics/orders/produce?partition=%d x", p))
 	v.votes(v.at, fourth)
 	fourth.disk.Break(&vfs.Break{Op: vfs.OpWrite, Match: "/topics/", Err: errFull})
-	require.NoError(v.t, v.at.node.Move(v.t.Context(), "orders", p, "n4"))
+	move := fmt.Sprintf(`POST cluster/moves/orders/%d {"to":"n4"}`, p)
+	require.NoError(v.t, v.at.node.Admit(v.t.Context(), "ghost", "ghost:7943"))
+	v.ask("412 " + move)
+	v.ask("200 POST cluster/members/ghost/forget")
+	v.ask("202 " + move)
+	v.ask("409 " + move)
 	v.until("GET cluster/moves?detail=true", `"last_error":`)
 	aside := fmt.Sprintf("/%s/topics/%s/0.quarantine-1", v.at.name, v.everywhere(all, "orders").ID)
 	require.NoError(v.t, v.at.disk.MkdirAll(aside, 0o700))

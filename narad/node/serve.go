@@ -34,9 +34,10 @@ func (n *Node) serve(context.Context) error {
 		access = api.MetricsEveryone
 	}
 	links := apiLinks{n.here.Links}
+	moves := &cluster.Moves{Meta: n.meta, Member: n.meta.Member, Dead: n.member.dead, Current: n.nodes.Current}
 	server := api.New(api.Options{
 		Control: n.control, Users: n.users, Topics: n.topics, Listing: n.nodes, Links: links, Remotes: links,
-		Moves: &cluster.Moves{Meta: n.meta, Dead: n.member.dead, Current: n.nodes.Current}, Members: ask.Members{Nodes: n.nodes, Log: n.log},
+		Moves: moves, Mover: moves, Members: ask.Members{Nodes: n.nodes, Log: n.log},
 		Producer: &ask.Producer{Nodes: n.nodes}, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, n.metrics.Topics},
 		Replica: n.nodes, Health: n, Audit: audit.New(n.log), Logger: n.log, Older: n.o.Older,
 		Limits: api.Limits{

@@ -45,6 +45,11 @@ type MoveWorker struct {
 	Blocked     string `json:"blocked,omitempty"`
 }
 
+// StartMove is the body of POST /v1/cluster/moves/{topic}/{partition}, which answers with the Move.
+type StartMove struct {
+	To string `json:"to"`
+}
+
 // AbortedMove is the answer to POST /v1/cluster/moves/{topic}/{partition}/abort.
 type AbortedMove struct {
 	Move Move   `json:"move"`

@@ -14,8 +14,8 @@ import (
 )
 
 func clusterCommand(g *Global) *cobra.Command {
-	cmd := &cobra.Command{Use: "cluster", Short: "Look at the members of the cluster, take one away, see partitions move"}
-	cmd.AddCommand(membersCommand(g), decommission(g), movesCommand(g))
+	cmd := &cobra.Command{Use: "cluster", Short: "Look at the members of the cluster, take one away, move partitions"}
+	cmd.AddCommand(membersCommand(g), decommission(g), moveCommand(g), movesCommand(g))
 	return cmd
 }
 
@@ -110,6 +110,25 @@ func decommission(g *Global) *cobra.Command {
 		return c.Decommission(cmd.Context(), args[0])
 	})
 	return cmd
+}
+
+func moveCommand(g *Global) *cobra.Command {
+	return &cobra.Command{
+		Use: "move TOPIC PARTITION NODE", Short: "Begin to move a partition to another member", Args: cobra.ExactArgs(3),
+		Long: "Begin to move a partition to another member; `narad cluster moves` lists it until it is there. If that makes the shares of the members\n" +
+			"uneven, other partitions move away from it.",
+		RunE: g.run(func(cmd *cobra.Command, c *client.Client, args []string) error {
+			p, err := strconv.Atoi(args[1])
+			if err != nil {
+				return fmt.Errorf("the partition %q is no number: %w", args[1], err)
+			}
+			m, err := c.StartMove(cmd.Context(), args[0], p, args[2])
+			if err != nil {
+				return err
+			}
+			return printJSON(cmd, m)
+		}),
+	}
 }
 
 // errOtherTarget is the cause when the move that is to be ended goes elsewhere by now.

@@ -83,6 +83,7 @@ func TestFormsOfAdministration(t *testing.T) {
 		{args: "user ls", terminal: true, answers: says("200 []"), prints: "^NAME"},
 		{args: "cluster members", answers: says("200"), prints: `"members"`},
 		{args: "cluster moves --json", terminal: true, answers: says("200"), prints: `"moves"`},
+		{args: "cluster move a 1 n2", answers: says("202"), sends: `moves/a/1 {"to":"n2"}`},
 		{args: "cluster moves --detail", answers: says("200"), sends: "detail=true"},
 		{args: "cluster decommission n", answers: says(`409 {"reasons":[{"message":"one"},{"message":"two"}]}`), prints: "error: .*one.*two"},
 		{
