@@ -43,12 +43,19 @@ func (l leading) Barrier(ctx context.Context) error {
 	return nil
 }
 
-// Propose holds an AddMove back while a member is older, as the store does.
+// Propose encodes the entry, and holds an AddMove back while a member is older, as the store does.
 func (l leading) Propose(ctx context.Context, e meta.Entry) (uint64, error) {
 	for _, m := range l.Members() {
 		if e.Type() == meta.TypeAddMove && m.Applies < e.Type() {
 			return 0, meta.OldRelease(m.ID)
 		}
+	}
+	data, err := meta.Encode(e)
+	if err == nil {
+		e, err = meta.Decode(data)
+	}
+	if err != nil {
+		return 0, err
 	}
 	return l.replica.Propose(ctx, e)
 }
