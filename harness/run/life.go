@@ -22,7 +22,7 @@ type life struct {
 	passwords [2]string
 
 	shown string // what the last answer said beside its status
-	late  bool   // it lacked records, and had no wrong one
+	late  bool   // trouble at the source would explain it, as it does records that are missing
 }
 
 // trial is a request with its right answer.
@@ -39,15 +39,15 @@ func (l *life) child() string { return l.name + "-child" }
 func (l *life) user() string { return fmt.Sprintf("%s-%d", l.name, l.round) }
 
 func (l *life) trials() []trial {
+	if (l.round+1)%tenancyEvery == 0 {
+		return l.tenancy()
+	}
 	first, second := &account{l.user(), l.passwords[0]}, &account{l.user(), l.passwords[1]}
 	partitions, month := 4, 30*24*time.Hour.Milliseconds()
 	year := 12 * month
 	create := creation(wire.CreateTopic{Name: l.name, Partitions: 3, RetentionMS: &month})
 	schema := wire.AlterTopic{Schema: json.RawMessage(`{"properties": {"n": {"minimum": 1}}}`), SchemaBaseVersion: new(int)}
 	grants := func(action string) []wire.Grant { return []wire.Grant{{Action: action, Patterns: []string{l.name}}} }
-	hire := request{action: "user.create", target: first.name, do: func(ctx context.Context, c *client.Client) error {
-		return errOf(c.Users().Create(ctx, wire.CreateUser{Username: first.name, Password: first.password, Grants: grants(wire.ActionProduce)}))
-	}}
 	regrant := request{action: "user.grants", target: first.name, do: func(ctx context.Context, c *client.Client) error {
 		return errOf(c.Users().ReplaceGrants(ctx, first.name, grants(wire.ActionConsume)))
 	}}
@@ -59,7 +59,7 @@ func (l *life) trials() []trial {
 		{"creating it twice", create, http.StatusConflict, ""},
 		{"a look at the new topic", l.look(), http.StatusOK, settings(3, month, 0)},
 		{"creating its child", creation(wire.CreateTopic{Name: l.child(), Partitions: 3, Parent: l.name}), http.StatusCreated, ""},
-		{"creating its user", hire, http.StatusCreated, ""},
+		{"creating its user", hiring(first, grants(wire.ActionProduce)...), http.StatusCreated, ""},
 		{"a produce with a grant", l.produce(l.name, 1, 0).by(first), http.StatusAccepted, ""},
 		{"a produce with a grant for another topic", l.produce(l.child(), 0, 0).by(first), http.StatusForbidden, ""},
 		{"a consume without a grant", l.consume(l.name, 1).by(first), http.StatusForbidden, ""},
@@ -92,6 +92,12 @@ func creation(t wire.CreateTopic) request {
 	return request{action: "topic.create", target: t.Name, do: func(ctx context.Context, c *client.Client) error { return errOf(c.CreateTopic(ctx, t)) }}
 }
 
+func hiring(user *account, grants ...wire.Grant) request {
+	return request{action: "user.create", target: user.name, do: func(ctx context.Context, c *client.Client) error {
+		return errOf(c.Users().Create(ctx, wire.CreateUser{Username: user.name, Password: user.password, Grants: grants}))
+	}}
+}
+
 func (l *life) dismissal() request {
 	return request{action: "user.delete", target: l.user(), do: func(ctx context.Context, c *client.Client) error { return c.Users().Delete(ctx, l.user()) }}
 }
@@ -105,10 +111,14 @@ func settings(partitions int, retentionMS int64, schema int) string {
 }
 
 func (l *life) look() request {
+	return l.describe(func(t *wire.TopicDetail) string { return settings(t.Partitions, t.RetentionMS, t.SchemaVersion) })
+}
+
+func (l *life) describe(show func(*wire.TopicDetail) string) request {
 	return request{do: func(ctx context.Context, c *client.Client) error {
 		t, err := c.Topic(ctx, l.name, nil)
 		if err == nil {
-			l.shown = settings(t.Partitions, t.RetentionMS, t.SchemaVersion)
+			l.shown = show(&t)
 		}
 		return err
 	}}
