@@ -37,7 +37,8 @@ var flowing = judge{
 				switch {
 				case e.What == ledger.Lent:
 					looked++
-					if !meets(trouble, free-at.Lease, e.Done) && between(vain[at.Topic], free+dispatchTime, e.Done-dispatchTime/10) > 0 {
+					taken := max(e.At+1, e.Done-dispatchTime/10) // a little before the answer, but not before the request
+					if !meets(trouble, free-at.Lease, e.Done) && between(vain[at.Topic], free+dispatchTime, taken) > 0 {
 						f.breaks(at.name(), "%s was free from %s of the run on and lent at %s, and a consumer got nothing meanwhile", at, moment(free), moment(e.Done))
 					}
 					free = e.Done + at.Lease
