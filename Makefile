@@ -23,7 +23,7 @@ LDFLAGS   := -s -w -X narad.example/narad/release.described=$(DESCRIBED)
 export CGO_ENABLED
 
 .PHONY: help build test test-again lint fmt chaos chaos-all matrix chaos-sim chaos-process chaos-container mutants explore soak bench guide demo demo-down clean
-.PHONY: install package image
+.PHONY: upgrade install package image
 
 help: ## Print the targets.
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-16s %s\n", $$1, $$2}'
@@ -81,6 +81,10 @@ chaos-process: build ## Run the scenarios on local processes.
 
 chaos-container: build ## Run the scenarios on containers.
 	bin/chaos run --backend container --seed $(SEED) scenarios
+
+upgrade: build ## Build an earlier commit, and upgrade two clusters of it node by node under load, and back: two minutes.
+	harness/upgrade/build e6c3e39
+	bin/chaos run --backend process --retry-inconclusive 1 --seed $(SEED) --out reports/out/upgrade harness/upgrade
 
 mutants: build ## Plant one bug at a time and fail unless a scenario catches it (PART=1/2 for half of them).
 	bin/chaos mutants $(if $(PART),--part $(PART))

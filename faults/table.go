@@ -49,7 +49,8 @@ type Row struct {
 
 // Table lists every fault. Each is described in its own file.
 var Table = slices.Concat(toxics(), []Row{
-	cutRow, killRow, stopRow, startRow, restartRow, transferRow, upgradeRow, muteRow, partRow, pauseRow, fullRow, failingSyncRow, slowSyncRow, bitFlipRow,
+	cutRow, killRow, stopRow, startRow, restartRow, transferRow, upgradeRow, downgradeRow,
+	muteRow, partRow, pauseRow, fullRow, failingSyncRow, slowSyncRow, bitFlipRow,
 	powerLossRow, tornWriteRow, clockRow, tlsRow, dnsRow, configRow,
 })
 

@@ -163,7 +163,7 @@ func (c *faultChecker) onNode(f *Fault, path, field string) {
 	case f.Transfer != "":
 		c.transfer(f, path)
 		return
-	case f.Upgrade != "":
+	case f.Upgrade != "", f.Downgrade != "":
 		c.upgrade(f, path)
 		return
 	case node == "" && !strings.HasSuffix(at, ".node"):

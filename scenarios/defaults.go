@@ -60,7 +60,7 @@ func fill(s *Scenario) {
 		} else if t != nil {
 			t.Stream = cmp.Or(t.Stream, "upstream")
 		}
-		if f := &s.Faults[i]; f.Restart != "" || f.Transfer != "" || f.Rolling != "" || f.Upgrade != "" || f.RotateSecret != "" {
+		if f := &s.Faults[i]; f.Restart != "" || f.Transfer != "" || f.Rolling != "" || f.Upgrade != "" || f.Downgrade != "" || f.RotateSecret != "" {
 			f.For = cmp.Or(f.For, defaultDown)
 		}
 		if f := &s.Faults[i]; f.Mute != "" {

@@ -32,19 +32,22 @@ type Backends struct {
 
 // Cluster is one side. Config overrides the nodes' configuration, block by block. Spares are nodes that no
 // first member knows; a join starts one. Older are the numbers of nodes that pose as a release before remotes until a fault upgrades them.
+// Release is a commit or tag with whose real build all nodes begin.
 type Cluster struct {
-	Nodes  int            `yaml:"nodes"`
-	Spares int            `yaml:"spares,omitempty"`
-	Older  []int          `yaml:"older,omitempty"`
-	Config map[string]any `yaml:"config,omitempty"`
+	Nodes   int            `yaml:"nodes"`
+	Spares  int            `yaml:"spares,omitempty"`
+	Older   []int          `yaml:"older,omitempty"`
+	Release string         `yaml:"release,omitempty"`
+	Config  map[string]any `yaml:"config,omitempty"`
 }
 
 // Target is a real cluster, or a scripted fake.
 type Target struct {
-	Nodes  int            `yaml:"nodes,omitempty"`
-	Older  []int          `yaml:"older,omitempty"`
-	Config map[string]any `yaml:"config,omitempty"`
-	Fake   *Fake          `yaml:"fake,omitempty"`
+	Nodes   int            `yaml:"nodes,omitempty"`
+	Older   []int          `yaml:"older,omitempty"`
+	Release string         `yaml:"release,omitempty"`
+	Config  map[string]any `yaml:"config,omitempty"`
+	Fake    *Fake          `yaml:"fake,omitempty"`
 }
 
 // Fake scripts a fake target: the first step that matches a request and is not used up answers it. What no step matches is
@@ -179,6 +182,8 @@ type Fault struct {
 	TLS      string   `yaml:"tls,omitempty" breaks:"link" enum:"expired,not_yet_valid,other_name,other_ca,tls_1.1,alert,stall,plain"` // what the target's edge shows
 	DNS      []string `yaml:"dns,omitempty" breaks:"link"`                                                                            // what the target's name is answered
 	Config   *Config  `yaml:"config,omitempty" breaks:"node"`
+
+	Downgrade string `yaml:"downgrade,omitempty" breaks:"node"` // restarts an upgraded node with the release of its side
 
 	RotateSecret string `yaml:"rotate_secret,omitempty" breaks:"side" enum:"at_once,in_turn"` // restarts the source with another cluster secret
 	Forgets      string `yaml:"forgets,omitempty"`                                            // the node that lacks the previous one then

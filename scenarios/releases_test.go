@@ -64,3 +64,23 @@ func TestMistakesOfReleasesAreNamed(t *testing.T) {
 		})
 	}
 }
+
+func TestMistakesOfRealReleasesAreNamed(t *testing.T) {
+	whole := strings.Replace(good, "topics:", "source: {nodes: 3, release: v0.1.0}\nbackends: {only: [process], reason: two builds}\ntopics:", 1) +
+		"faults: [{at: 1s, upgrade: source-1}, {at: 3s, downgrade: source-1}, {at: 5s, upgrade: source-1}]\n"
+	s, err := Parse("x.yaml", []byte(whole))
+	require.NoError(t, err)
+	require.Equal(t, defaultDown, s.Faults[1].For)
+	for _, c := range []struct{ from, to, want string }{
+		{"v0.1.0", "../narad", `source.release: allowed: a commit or a tag`},
+		{"v0.1.0", "v0.1.0, older: [2]", `leave older out`},
+		{"[process]", "[process, sim]", `source.release: another build runs as processes alone`},
+		{", release: v0.1.0", "", `faults[1].downgrade: there is nothing to go back to`},
+		{"downgrade: source-1", "downgrade: source-2", `faults[1].downgrade: source-2 is not upgraded then`},
+		{"downgrade: source-1", "downgrade: target-1", `"target-1" is no node of an older release`},
+		{"downgrade:", "restart:", `faults[2].upgrade: source-1 is upgraded already`},
+	} {
+		_, err = Parse("x.yaml", []byte(strings.Replace(whole, c.from, c.to, 1)))
+		require.ErrorContains(t, err, c.want)
+	}
+}

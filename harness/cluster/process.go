@@ -185,12 +185,16 @@ func (r *processRig) seat(ctx context.Context, s Seat) (*child, error) {
 	for name, v := range r.Keys.env(s.Side) {
 		env = append(env, name+"="+v)
 	}
-	if s.Older {
-		var err error
-		if program, err = r.Spec.Binaries.olderBuild(); err != nil {
-			return nil, err
-		}
+	var err error
+	release := r.Spec.Of(s.Side).Release
+	if release != "" {
+		program, err = r.Spec.Binaries.releaseBuild(release)
+	} else if s.Older {
+		program, err = r.Spec.Binaries.olderBuild()
 		env = append(env, olderEnv+"=1")
+	}
+	if err != nil {
+		return nil, err
 	}
 	c := &child{
 		name: s.Name, spawn: r.spawn, journal: r.journal, trouble: &r.troubles, web: r.HTTP, env: env, narad: r.Spec.Binaries.Narad,
@@ -198,10 +202,15 @@ func (r *processRig) seat(ctx context.Context, s Seat) (*child, error) {
 	}
 	c.argv = []string{program, "serve", "--config", c.config}
 	n := r.Member(s, c)
-	if err := errors.Join(os.MkdirAll(s.Data, 0o755), n.Reconfigure(ctx, nil)); err != nil {
+	if err = errors.Join(os.MkdirAll(s.Data, 0o755), n.Reconfigure(ctx, nil)); err != nil {
 		return nil, fmt.Errorf("%w: data of %s: %w", ErrTrouble, s.Name, err)
 	}
-	r.Add(processNode{n, c, c, r.mover(n)})
+	node := processNode{n, c, c, r.mover(n)}
+	if release != "" {
+		r.Add(versionedNode{node, c, program})
+	} else {
+		r.Add(node)
+	}
 	r.building.Lock()
 	defer r.building.Unlock()
 	r.own = append(r.own, c)

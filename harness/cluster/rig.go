@@ -40,6 +40,8 @@ type Side struct {
 	Spares int            // nodes beside them that are not started and that no other knows (Joiner)
 	Older  []int          // numbers of nodes that pose as a release before remotes (Upgradable)
 	Config map[string]any // overrides of the nodes' JSON config, nested
+
+	Release string // the commit or tag whose build all nodes begin with, as processes (Versioned); empty is the present one
 }
 
 // Binaries are the static binaries of the project. Older is the build of narad that can pose as an older release; wanted by sides with such nodes.

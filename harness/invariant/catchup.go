@@ -41,4 +41,4 @@ var catchUp = judge{
 }
 
 // newProcess are the faults after which a node is another process.
-var newProcess = []string{"kill", "stop", "restart", "upgrade", "config", "power_loss", "torn"}
+var newProcess = []string{"kill", "stop", "restart", "upgrade", "downgrade", "config", "power_loss", "torn"}

@@ -37,6 +37,11 @@ var lagTrue = judge{
 	},
 }
 
+// awaitsUpgrade tells whether a look was answered by a node that is upgraded later. An earlier build leaves the ingress out of a lag.
+func awaitsUpgrade(s *ledger.Scenario, sm *ledger.Sample) bool {
+	return slices.ContainsFunc(s.Faults, func(f ledger.Fault) bool { return f.Kind == "upgrade" && f.On == sm.Node && sm.Asked < f.End })
+}
+
 // debts are the times from the acknowledgement of each record to the request that brought it to the target, in order.
 type debts []period
 
@@ -71,7 +76,7 @@ func localLagOf(s *ledger.Scenario, f *finding, made *ledger.Produces, c ledger.
 	owes := debts(slices.Collect(maps.Values(first))).sorted()
 	for i := range s.Samples {
 		sm := &s.Samples[i]
-		if lag, shown := sm.LocalLags[c.Topic]; shown {
+		if lag, shown := sm.LocalLags[c.Topic]; shown && !awaitsUpgrade(s, sm) {
 			looked++
 			if least := owes.open(sm.Asked, sm.At+1); lag < least {
 				f.breaks(c.Topic, "at %s of the run %s shows lag %d, and lacked %d acknowledged records", moment(sm.At), c.Topic, lag, least)
@@ -102,7 +107,7 @@ func lagOf(s *ledger.Scenario, f *finding, l *ledger.Link, owes debts) (looked i
 	trouble, level := troubleAtSource(s), int64(0) // level: all that was offered before it has been passed
 	timed := l.DelayMS == 0 && !broke(s, "clock")
 	for sm := range looksAt(s, l) {
-		if sm.Silent || !sm.LagComplete || sm.Asked <= l.AnsweredAt {
+		if sm.Silent || !sm.LagComplete || sm.Asked <= l.AnsweredAt || awaitsUpgrade(s, sm) {
 			continue
 		}
 		looked++

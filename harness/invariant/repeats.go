@@ -91,7 +91,7 @@ func inDoubt(r *ledger.WireRequest, unsure []period) bool {
 
 // ends are the faults of a source's node that are told by its deaths: while it is away no other node has a reason to send anything again. A lead that
 // is handed over without one touches no link.
-var ends = []string{"kill", "stop", "start", "restart", "transfer", "upgrade"}
+var ends = []string{"kill", "stop", "start", "restart", "transfer", "upgrade", "downgrade"}
 
 // mild tells whether a fault only makes answers late, and less so than any sender minds.
 func mild(f *ledger.Fault) bool {

@@ -119,8 +119,8 @@ func planned(s *scenarios.Scenario) (out []ledger.Stream) {
 }
 
 func sides(s *scenarios.Scenario) (source, target cluster.Side) {
-	return cluster.Side{Nodes: s.Source.Nodes, Spares: s.Source.Spares, Older: s.Source.Older, Config: s.Source.Config},
-		cluster.Side{Nodes: s.Target.Nodes, Older: s.Target.Older, Config: s.Target.Config}
+	return cluster.Side{Nodes: s.Source.Nodes, Spares: s.Source.Spares, Older: s.Source.Older, Release: s.Source.Release, Config: s.Source.Config},
+		cluster.Side{Nodes: s.Target.Nodes, Older: s.Target.Older, Release: s.Target.Release, Config: s.Target.Config}
 }
 
 // factsOf are the facts that stand before anything has happened.

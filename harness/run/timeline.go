@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"narad.example/faults"
@@ -79,7 +80,7 @@ func (p *injector) one(ctx context.Context, f scenarios.Fault, name, on string, 
 	}
 	p.sampler.inForce(name, true)
 	defer p.sampler.inForce(name, false)
-	ends := spec.Kind == faults.Kill || spec.Kind == faults.Stop || spec.Kind == faults.Restart || spec.Kind == faults.Upgraded || p.stopsToTransfer(spec)
+	ends := slices.Contains([]string{faults.Kill, faults.Stop, faults.Restart, faults.Upgraded, faults.Downgraded}, spec.Kind) || p.stopsToTransfer(spec)
 	if ends || spec.Kind == faults.Start || spec.Kind == faults.Pause {
 		p.doom(node, true)
 		defer p.doom(node, false)
