@@ -15,6 +15,9 @@ import (
 // MaxURLBytes bounds a remote's URL.
 const MaxURLBytes = 2048
 
+// hostNames is idna.Lookup without its rule against hyphens in the third and fourth place of a label, which DNS does not have.
+var hostNames = idna.New(idna.MapForLookup(), idna.BidiRule(), idna.CheckHyphens(false))
+
 // urlError names the rule that a URL breaks, never the URL.
 type urlError string
 
@@ -85,11 +88,11 @@ func CanonicalHost(host string) (string, error) {
 		}
 		return addr.Unmap().String(), nil
 	}
-	ascii, err := idna.Lookup.ToASCII(strings.TrimSuffix(host, "."))
+	ascii, err := hostNames.ToASCII(strings.TrimSuffix(host, "."))
 	if err != nil || ascii == "" || len(ascii) > 253 || !utf8.ValidString(host) {
 		return "", urlError("must name a valid host")
 	}
-	if again, err := idna.Lookup.ToASCII(ascii); err != nil || again != ascii {
+	if again, err := hostNames.ToASCII(ascii); err != nil || again != ascii {
 		return "", urlError("must name a valid host") // the mapping made a name that it would not take itself
 	}
 	// The mapping may have turned look-alike digits into an address.

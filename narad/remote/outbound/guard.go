@@ -56,7 +56,10 @@ func parsePrefix(s string) (netip.Prefix, error) {
 		if err != nil {
 			return netip.Prefix{}, err
 		}
-		return p.Masked(), nil
+		if p = p.Masked(); p.Addr().Is4In6() { // addresses are compared unmapped
+			p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
+		}
+		return p, nil
 	}
 	addr, err := netip.ParseAddr(s)
 	if err != nil {

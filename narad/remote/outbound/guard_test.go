@@ -159,6 +159,8 @@ func TestCanonicalURL(t *testing.T) {
 		"HTTPS://Target.Example:443/":    "https://target.example",
 		"https://target.example.:07942":  "https://target.example:7942",
 		"https://target.example/a/b//":   "https://target.example/a/b",
+		"https://EU--dr.example":         "https://eu--dr.example",
+		"https://r3---sn.example":        "https://r3---sn.example",
 		"https://BÜCHER.example":         "https://xn--bcher-kva.example",
 		"https://[FD00::0:1]:7942":       "https://[fd00::1]:7942",
 		"https://[::ffff:10.0.0.1]":      "https://10.0.0.1",
@@ -201,4 +203,14 @@ func TestCanonicalURLIsItsOwn(t *testing.T) {
 		_, _, err = net.SplitHostPort(HostPort(one))
 		require.NoError(t, err)
 	})
+}
+
+func TestAMappedPrefixAllowsItsIPv4Addresses(t *testing.T) {
+	for _, prefix := range []string{"::ffff:127.0.0.1/128", "::ffff:127.0.0.9/120"} {
+		g, err := NewGuard([]int{443}, nil, []string{prefix})
+		require.NoError(t, err)
+		require.NoError(t, g.Control("tcp", "127.0.0.1:443"), prefix)
+		require.NoError(t, g.Control("tcp", "[::ffff:127.0.0.1]:443"), prefix)
+		require.Error(t, g.Control("tcp", "127.0.1.1:443"), prefix)
+	}
 }
