@@ -1,6 +1,7 @@
 package sender
 
 import (
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -336,5 +337,27 @@ func TestAResumeOwesACheckAndAnIdleCursorProbes(t *testing.T) {
 		f.list(nil)
 		bubble.Pass(30 * time.Second)
 		require.Equal(t, wire.Running, c.Status().State)
+	})
+}
+
+// covers: recreated-target-stops-the-link, answer-404-without-batches
+func TestATargetReplacedByAnOldReleaseShowsOneState(t *testing.T) {
+	onNode(t, func(t *testing.T, f *fakeTarget, n *node) {
+		c := n.open(newLink(), 0, 1)
+		f.delay = 2 * time.Second
+		f.set(always(bare404(), nil))
+		f.list(always(answer(200, `{"name":"a b","parent":"a b","children":[]}`), nil))
+		out := ship(t.Context(), c, records(0, 5))
+		var shown []wire.LinkState
+		for second := range 200 {
+			if second == 100 {
+				f.set(takesAll)
+				f.list(nil)
+			}
+			shown = append(shown, c.Status().State)
+			bubble.Pass(time.Second)
+		}
+		require.Equal(t, Committed, <-out)
+		require.Equal(t, []wire.LinkState{wire.Running, wire.TargetReplaced, wire.Running}, slices.Compact(shown))
 	})
 }

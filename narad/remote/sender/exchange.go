@@ -108,9 +108,11 @@ func (l *lane) lookUp(s *shipment, line counted, bare verdict) verdict {
 	if l.c.live().Paused || s.stopped(l.c) {
 		return v
 	}
-	_, err := target.Listing(s.wire, line, l.c.cfg.TargetTopic)
+	row, err := target.Check(s.wire, line, l.c.cfg.TargetTopic, l.c.live().TargetID)
 	var e *target.Error
 	switch {
+	case err == nil && row != target.RowNone: // the next check would find the same, and outrank the missing route
+		return verdict{row: row, rule: rules[row], status: bare.status}
 	case err == nil:
 		return verdict{row: "answer-404-without-batches", rule: rules["answer-404-without-batches"], status: bare.status}
 	case !errors.As(err, &e):
