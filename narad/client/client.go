@@ -1,7 +1,7 @@
 // Package client is a Go client of the HTTP API, used by the CLI and the harness: one method per route, the shapes of
 // package wire, errors as *Error.
 //
-// It promises: a request goes out exactly once, nothing is retried and no redirect is followed, so that a credential reaches
+// It promises: a request that changes or leases something goes out at most once, and no redirect is followed, so that a credential reaches
 // the host that was named and no other; a payload is sent and returned byte for byte; the request ID of every answer is at hand.
 // It runs no loop and closes nothing: connections belong to the *http.Client that was given.
 //
@@ -23,7 +23,7 @@ import (
 	"narad.example/narad/wire"
 )
 
-// Options of a Client. HTTP nil is a client of its own with Go's defaults; Name is sent as X-Narad-Client and User-Agent.
+// Options of a Client. Without HTTP, or a Transport in it, one of NewTransport is used; Name is sent as X-Narad-Client and User-Agent.
 type Options struct {
 	BaseURL  string // such as http://127.0.0.1:7942
 	User     string // empty sends no credentials
@@ -68,6 +68,9 @@ func New(o Options) *Client {
 	if o.HTTP != nil {
 		c.http = *o.HTTP
 	}
+	if c.http.Transport == nil {
+		c.http.Transport = sharedTransport()
+	}
 	c.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Client{c, topics{c}, records{c}, members{c}}
 }
@@ -104,6 +107,7 @@ type request struct {
 	json   any
 	body   []byte // instead of json
 	header http.Header
+	leases bool // a GET that must not be repeated
 	want   []int
 	into   any // decoded from the answer, unless it is empty
 }
@@ -135,6 +139,10 @@ func (c *connection) do(ctx context.Context, r request) (*reply, error) {
 	h, err := http.NewRequestWithContext(ctx, r.method, target.String(), bytes.NewReader(body))
 	if err != nil {
 		return nil, err
+	}
+	if r.leases {
+		// net/http repeats a GET whose reused connection breaks, unless it cannot rewind the body. An empty one is not sent.
+		h.Body, h.GetBody = io.NopCloser(bytes.NewReader(nil)), nil
 	}
 	c.headers(h, &r)
 	res, err := c.http.Do(h)

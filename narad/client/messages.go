@@ -116,6 +116,7 @@ func (c *records) one(ctx context.Context, topic string, q url.Values) (*wire.Me
 	var m wire.Message
 	a, err := c.do(ctx, request{
 		method: http.MethodGet, path: v1("topics", topic, "consume"), query: q, want: []int{http.StatusOK, http.StatusNoContent}, into: &m,
+		leases: !q.Has("offset"),
 	})
 	if err != nil || a.status == http.StatusNoContent {
 		return nil, err
@@ -130,6 +131,7 @@ func (c *records) ConsumeBatch(ctx context.Context, topic string, limit int, o C
 	var ms wire.Messages
 	_, err := c.do(ctx, request{
 		method: http.MethodGet, path: v1("topics", topic, "consume"), query: q, want: []int{http.StatusOK, http.StatusNoContent}, into: &ms,
+		leases: true,
 	})
 	return ms.Messages, err
 }

@@ -75,7 +75,7 @@ func TestTheSeriesOfATopicFromItsStartToItsEnd(t *testing.T) {
 		require.NotContains(t, m.page(), "never-made")
 
 		m.disk.Flip(func(name string) bool { return strings.Contains(name, "/1/") && strings.HasSuffix(name, ".log") })
-		time.Sleep(time.Minute) // the leases end
+		time.Sleep(45 * time.Second) // the leases end
 		_, _ = c.ConsumeBatch(ctx, "logs", 5, client.ConsumeOptions{})
 		m.shows(map[string]float64{`errors_total{component="queue",kind="damaged"}`: 1})
 

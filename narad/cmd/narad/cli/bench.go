@@ -65,8 +65,8 @@ func benchCommand(g *Global) *cobra.Command {
 		if l.count > 0 && !f.Changed("for") {
 			l.span = 1<<63 - 1
 		}
-		if t, ok := http.DefaultTransport.(*http.Transport); ok && g.HTTP == nil {
-			t = t.Clone()
+		if g.HTTP == nil {
+			t := client.NewTransport()
 			t.MaxIdleConns, t.MaxIdleConnsPerHost = 0, 2*l.clients // Go's default keeps two, and each other request would dial
 			g.HTTP = &http.Client{Transport: t}
 		}

@@ -39,8 +39,8 @@ func compareCommand(g *Global) *cobra.Command {
 		if o.Readers < 1 || o.Limit < 1 || o.Wait < 0 {
 			return errors.New("--readers and --limit must be at least 1, and --wait not negative")
 		}
-		if t, ok := http.DefaultTransport.(*http.Transport); ok && g.HTTP == nil {
-			t = t.Clone()
+		if g.HTTP == nil {
+			t := client.NewTransport()
 			t.MaxIdleConns, t.MaxIdleConnsPerHost = 0, 2*o.Readers
 			g.HTTP = &http.Client{Transport: t}
 		}
