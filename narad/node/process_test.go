@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"os"
@@ -39,6 +40,7 @@ type process struct {
 	cmd    *exec.Cmd
 	api    string
 	log    bytes.Buffer // what was read of stdout so far
+	pipe   io.Closer    // the reading end of stdout
 	out    *bufio.Reader
 	stderr lines
 }
@@ -56,7 +58,7 @@ func serve(t *testing.T, bin, dir string, more ...string) *process {
 	p.cmd.Stderr = &p.stderr
 	stdout, err := p.cmd.StdoutPipe()
 	require.NoError(t, err)
-	p.out = bufio.NewReader(io.TeeReader(stdout, &p.log))
+	p.pipe, p.out = stdout, bufio.NewReader(io.TeeReader(stdout, &p.log))
 	require.NoError(t, p.cmd.Start())
 	return p
 }
@@ -134,6 +136,12 @@ func TestTheProcess(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "file")
 		require.NoError(t, os.WriteFile(file, nil, 0o600))
 		refused(t, serve(t, bin, filepath.Join(file, "data")), "storage.data_dir", "not a directory")
+	})
+	t.Run("the reader of the log ends", func(t *testing.T) {
+		p := serve(t, bin, t.TempDir()).ready()
+		require.NoError(t, p.pipe.Close())
+		_, err := p.client().CreateTopic(t.Context(), wire.CreateTopic{Name: "audited"})
+		require.NoError(t, errors.Join(err, p.signal(syscall.SIGTERM).cmd.Wait()))
 	})
 	t.Run("life", func(t *testing.T) { processLife(t, bin, dir) })
 }

@@ -59,7 +59,7 @@ func code(err error) int {
 func root() *cobra.Command {
 	c := &cobra.Command{
 		Use: "chaos", Short: "Break the way between two Narad clusters and check what is promised", Version: version,
-		SilenceUsage: true, SilenceErrors: true,
+		SilenceUsage: true, SilenceErrors: true, PersistentPreRun: outliveReader,
 	}
 	c.AddCommand(runCommand(), replayCommand(), lintCommand(), listCommand(), reportCommand(), mutantsCommand(), benchCommand(), demoCommand())
 	c.AddCommand(exploreCommand(), soakCommand())
@@ -67,4 +67,13 @@ func root() *cobra.Command {
 	c.AddCommand(roleCommands()...)
 	c.AddCommand(floorCommands()...)
 	return c
+}
+
+// outliveReader lets a long command write its reports and clean up after the reader of its output has ended. The signal is caught,
+// since child processes would inherit that it is ignored.
+func outliveReader(c *cobra.Command, _ []string) {
+	switch c.Name() {
+	case "run", "replay", "explore", "soak", "mutants", "bench":
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+	}
 }

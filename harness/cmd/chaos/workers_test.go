@@ -35,6 +35,9 @@ func TestMain(m *testing.M) {
 		_ = root().Execute() // it ends the process, or the run finds no result
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "run" {
+		main()
+	}
 	goleak.VerifyTestMain(m)
 }
 
@@ -145,4 +148,15 @@ func TestAWorkerThatHangsIsKilled(t *testing.T) {
 	require.Equal(t, ledger.Inconclusive, r.Verdict, "with a result that passed")
 	require.Empty(t, r.Says)
 	require.Contains(t, r.Invariants[0].Says, "its result was there already")
+}
+
+func TestARunOutlivesWhoeverReadsItsOutput(t *testing.T) {
+	r, w, err := os.Pipe()
+	require.NoError(t, err)
+	require.NoError(t, r.Close())
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "run", "--backend", "sim", "missing.yaml")
+	cmd.Dir, cmd.Stdout, cmd.Stderr = t.TempDir(), w, w
+	err = cmd.Run()
+	require.NoError(t, w.Close())
+	require.Positive(t, cmd.ProcessState.ExitCode(), "it ends with a code of its own: %v", err)
 }

@@ -6,7 +6,9 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"os/signal"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -121,6 +123,7 @@ func (s *serving) run(cmd *cobra.Command, _ []string) error {
 		}
 		return err
 	}
+	signal.Ignore(syscall.SIGPIPE) // a node outlives whoever reads its log
 	if s.dev {
 		cmd.PrintErrf(banner, c.Storage.DataDir, c.HTTP.Addr)
 	}
