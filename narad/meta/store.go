@@ -37,6 +37,8 @@ type Options struct {
 
 	// DiskFails, when not nil, is asked before each write to the Raft log, of entries or of a term or vote: its error is the disk's. For simulations.
 	DiskFails func(entries bool) error
+
+	syncDir func(dir string) error // nil is the machine's; tests watch it
 }
 
 // Store is the metadata behind Raft. The embedded State is this node's replica; reads never leave the node.
@@ -97,6 +99,9 @@ func start(o Options, bolt *raftboltdb.BoltStore) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err = syncNames(&o); err != nil {
+		return nil, err
+	}
 	state := NewState()
 	s := &Store{
 		State: state, leaderWait: o.LeaderWait, forward: o.Forward, bolt: bolt, log: o.Logger, turn: make(chan struct{}, 1),
@@ -154,13 +159,13 @@ func (s *Store) transport(o Options) raft.Transport {
 	s.reach.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: s.streams, MaxPool: 3, Timeout: 5 * time.Second, Logger: newRaftLog(o.Logger),
 		// No pipelining: when a follower refuses entries, Raft stops reading the answers of its pipeline and may go on writing to it. That blocks
-		// for good, so the follower gets nothing more and the leader cannot stop.
+		// for good, so the follower gets nothing more and the leader cannot stop (hashicorp/raft #612).
 		MaxRPCsInFlight: 1,
 	})
 	return s.reach
 }
 
-// configure bootstraps a first start and chooses the timing by the number of voters that the log or the first configuration has.
+// configure bootstraps a first start and chooses the timing. A node that others can join has a cluster's from the start: Raft cannot change its lease later.
 func configure(o Options, f *fsm, bolt *raftboltdb.BoltStore, snaps raft.SnapshotStore) (*raft.Config, error) {
 	conf := raft.DefaultConfig()
 	conf.LocalID = raft.ServerID(o.NodeID)
@@ -185,9 +190,7 @@ func configure(o Options, f *fsm, bolt *raftboltdb.BoltStore, snaps raft.Snapsho
 	var servers raft.Configuration
 	switch {
 	case exists:
-		probe := *conf
-		probe.NoSnapshotRestoreOnStart = true
-		if servers, err = raft.GetConfiguration(&probe, f, bolt, bolt, snaps, unused); err != nil {
+		if servers, err = storedServers(*conf, f, bolt, bolt, snaps, unused); err != nil {
 			return nil, fmt.Errorf("read the Raft configuration: %w", err)
 		}
 	case len(o.Bootstrap) > 0:
@@ -196,7 +199,7 @@ func configure(o Options, f *fsm, bolt *raftboltdb.BoltStore, snaps raft.Snapsho
 			return nil, fmt.Errorf("bootstrap Raft: %w", err)
 		}
 	}
-	if len(servers.Servers) == 1 {
+	if len(servers.Servers) == 1 && o.Transport == nil {
 		conf.HeartbeatTimeout, conf.ElectionTimeout, conf.LeaderLeaseTimeout = singleVoter, singleVoter, singleVoter
 	}
 	return conf, nil
