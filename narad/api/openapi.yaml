@@ -918,7 +918,7 @@ components:
       required: [allowlist, key, remotes]
       properties:
         allowlist: {type: string, enum: [set, none]}
-        key: {type: object, properties: {key_version: {type: string}, first_sealed_at: {type: string, format: date-time}, age_seconds: {type: integer, format: int64}}}
+        key: {type: object, properties: {key_version: {type: string}, first_sealed_at: {type: string, format: date-time, description: When this key sealed its first password}, age_seconds: {type: integer, format: int64}}}
         remotes: {type: array, items: {$ref: '#/components/schemas/Remote'}}
         lingering: {type: array, items: {$ref: '#/components/schemas/Lingering'}, description: Deleted remotes that members still hold. Absent with nodes=false}
         not_answering: {type: array, items: {type: string}, description: Absent with nodes=false}

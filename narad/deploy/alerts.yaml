@@ -93,7 +93,7 @@ groups:
           summary: "The password of {{ $labels.remote }} still needs the previous cluster secret"
           description: "Run `narad remote reencrypt`, then remove NARAD_CLUSTER_SECRET_PREVIOUS."
       - alert: NaradKeyWornOut
-        expr: sum by (job, key) (narad_remote_key_seals) > 2 ^ 29
+        expr: max by (job, key) (narad_remote_key_seals) > 2 ^ 29
         labels: {severity: warning}
         annotations:
           summary: "The cluster secret has encrypted too many passwords"

@@ -19,6 +19,7 @@ func putRemote(t tx, e PutRemote) *wire.Problem {
 	if n.Name == "" || n.ID == "" {
 		return wire.Refuse(wire.Invalid, "a remote needs a name and an ID")
 	}
+	t.countSeal(n.KeyVersion, e.SealedAtMS)
 	old := t.remote(n.Name)
 	if e.FromRevision == 0 {
 		return createRemote(t, n, old, e.Salt)
@@ -93,6 +94,7 @@ func reseal(t tx, e Reseal) *wire.Problem {
 	case old.ID != e.ID || old.CredentialVersion != e.CredentialVersion:
 		return wire.Refuse(wire.Conflict, remoteRetry)
 	}
+	t.countSeal(e.KeyVersion, e.SealedAtMS)
 	n := *old
 	n.Ciphertext, n.KeyVersion, n.Fingerprint = e.Ciphertext, e.KeyVersion, e.Fingerprint
 	t.put(tableRemotes, &n)

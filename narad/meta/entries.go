@@ -29,7 +29,8 @@ const (
 	TypePutSchema    EntryType = 39
 	TypeAddMove      EntryType = 40
 	TypePinMove      EntryType = 41
-	NewestType                 = TypePinMove
+	LevelCounts      EntryType = 42 // no entry of its own: who applies it reads SealedAtMS and Abandoned.Incomplete
+	NewestType                 = LevelCounts
 	NewestOfRemotes            = TypeUpdateRemote  // what a member must apply before a remote is written
 	NewestOlder                = TypePutRemote - 1 // the newest that a release before remotes applies
 )
@@ -112,6 +113,7 @@ type PutRemote struct {
 	Remote       Remote `json:"remote"`
 	FromRevision uint64 `json:"from_revision"`
 	Salt         []byte `json:"salt,omitempty"`
+	SealedAtMS   int64  `json:"sealed_at_ms,omitempty"` // makes the seal count for its key; needs LevelCounts
 	Origin
 }
 
@@ -131,6 +133,7 @@ type Reseal struct {
 	Ciphertext        []byte `json:"ciphertext"`
 	KeyVersion        string `json:"key_version"`
 	Fingerprint       string `json:"fingerprint"`
+	SealedAtMS        int64  `json:"sealed_at_ms,omitempty"` // makes the seal count for its key; needs LevelCounts
 	Origin
 }
 

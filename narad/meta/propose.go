@@ -237,6 +237,9 @@ func (s *Store) Barrier(ctx context.Context) error {
 // plane, dead ones included. The error is a *wire.Problem: Precondition, class old_release, naming the member.
 func (s *Store) ReleaseGate() error { return s.releaseGate(NewestOfRemotes) }
 
+// AllApply tells whether every member is known to apply an entry type or a level.
+func (s *Store) AllApply(level EntryType) bool { return s.releaseGate(level) == nil }
+
 // releaseGate refuses while a member is not known to apply an entry type.
 func (s *Store) releaseGate(newest EntryType) error {
 	old := OldRelease

@@ -30,6 +30,7 @@ type snapshotRecord struct {
 	User   *User   `json:"user,omitempty"`
 	Remote *Remote `json:"remote,omitempty"`
 	Member *Member `json:"member,omitempty"`
+	Key    *KeyUse `json:"key,omitempty"`
 	Trace  *Trace  `json:"trace,omitempty"` // in the order of the indexes; a snapshot of a release without a trail has none
 	End    *int    `json:"end,omitempty"`   // the number of records before it
 }
@@ -70,6 +71,9 @@ func (n *snapshot) write(w io.Writer) error {
 	}
 	for _, r := range rows[Member](n.txn, tableMembers, indexKey) {
 		records = append(records, snapshotRecord{Member: r})
+	}
+	for _, r := range rows[KeyUse](n.txn, tableKeys, indexKey) {
+		records = append(records, snapshotRecord{Key: r})
 	}
 	for _, r := range (tx{n.txn}).trail() {
 		records = append(records, snapshotRecord{Trace: &r})
@@ -171,7 +175,7 @@ func (r *snapshotRecord) schemas() bool { return r.Topic != nil && len(r.Topic.S
 
 // remote tells whether entries of the remote plane made the record.
 func (r *snapshotRecord) remote() bool {
-	return r.Remote != nil || r.Topic != nil && r.Topic.Remote != nil
+	return r.Remote != nil || r.Key != nil || r.Topic != nil && r.Topic.Remote != nil
 }
 
 func (r *snapshotRecord) restore(t tx) bool {
@@ -184,6 +188,8 @@ func (r *snapshotRecord) restore(t tx) bool {
 		t.put(tableRemotes, r.Remote)
 	case r.Member != nil && r.Member.ID != "":
 		t.put(tableMembers, r.Member)
+	case r.Key != nil && r.Key.Version != "":
+		t.put(tableKeys, r.Key)
 	case r.Trace != nil && r.Trace.Index != 0 && r.Trace.Event != "":
 		t.putTrail(append(slices.Clone(t.trail()), *r.Trace))
 	default:

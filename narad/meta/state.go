@@ -25,6 +25,7 @@ const (
 	tableRemotes = "remotes"
 	tableMembers = "members"
 	tableSalt    = "salt"
+	tableKeys    = "keys"
 	tableTrail   = "trail"
 	tableCluster = "cluster"
 
@@ -83,6 +84,7 @@ func schema() *memdb.DBSchema {
 		tableRemotes: table(tableRemotes, "Name"),
 		tableMembers: table(tableMembers, "ID"),
 		tableSalt:    table(tableSalt, "Key"),
+		tableKeys:    table(tableKeys, "Version"),
 		tableTrail:   table(tableTrail, "Key"),
 		tableCluster: table(tableCluster, "Key"),
 	}}

@@ -22,6 +22,7 @@ type Origin struct {
 type Abandoned struct {
 	LagMessages     int64 `json:"lag_messages"`
 	DispatchBacklog int64 `json:"dispatch_backlog"`
+	Incomplete      bool  `json:"incomplete,omitempty"` // there may have been more; needs LevelCounts
 }
 
 func (o Origin) origin() Origin { return o }

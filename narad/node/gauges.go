@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"narad.example/narad/meta"
 	"narad.example/narad/metrics"
 	"narad.example/narad/vfs"
 )
@@ -137,21 +138,25 @@ func (r *remotePlane) read(out *metrics.Page) {
 	out.Add(m.Seals, float64(r.keys.Seals(salt)))
 	out.Add(m.ResealOpens, float64(r.keys.Reopened()))
 	current := r.keys.Version(salt)
-	oldest := map[string]float64{}
-	for _, remote := range r.meta.Remotes() {
-		key, isCurrent := "previous", 0.0
-		if remote.KeyVersion == current {
-			key, isCurrent = "current", 1
-		}
-		age := max(0, r.wall().Sub(time.UnixMilli(remote.SetAtMS)).Seconds())
-		oldest[key] = max(oldest[key], age)
-		out.Add(m.CredentialAge, age, remote.Name)
-		out.Add(m.KeyCurrent, isCurrent, remote.Name)
-	}
-	for key, age := range oldest {
-		out.Add(m.KeyAge, age, key)
-	}
+	age := func(ms int64) float64 { return max(0, r.wall().Sub(time.UnixMilli(ms)).Seconds()) }
+	keys := map[string]meta.KeyUse{}
 	if current != "" {
-		out.Add(m.KeySeals, float64(r.keys.Seals(salt)), "current")
+		keys["current"] = r.meta.KeyUse(current)
+	}
+	for _, remote := range r.meta.Remotes() {
+		if remote.KeyVersion != current {
+			use := r.meta.KeyUse(remote.KeyVersion)
+			if oldest, ok := keys["previous"]; !ok || use.FirstMS < oldest.FirstMS {
+				keys["previous"] = use
+			}
+		}
+		out.Add(m.CredentialAge, age(remote.SetAtMS), remote.Name)
+		out.Add(m.KeyCurrent, oneIf(remote.KeyVersion == current), remote.Name)
+	}
+	for key, use := range keys {
+		if use.Seals > 0 {
+			out.Add(m.KeyAge, age(use.FirstMS), key)
+		}
+		out.Add(m.KeySeals, float64(use.Seals), key)
 	}
 }

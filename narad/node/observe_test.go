@@ -183,12 +183,12 @@ func TestADeletedRemoteLeavesNoSeries(t *testing.T) {
 		p.produce(0, 12)
 		p.shipped(12)
 		gauges := regexp.MustCompile(
-			`narad_remote_(rtt_seconds|credential_(state|age_seconds|key_current)|gate_backoff_seconds|chunk_bytes_limit|key_age_seconds)\{`)
+			`narad_remote_(rtt_seconds|credential_(state|age_seconds|key_current)|gate_backoff_seconds|chunk_bytes_limit)\{`)
 		left := func() []string {
 			_, page := p.source.get("/metrics", true)
 			return gauges.FindAllString(page, -1)
 		}
-		require.Len(t, left(), 7)
+		require.Len(t, left(), 6)
 
 		p.target.host.Freeze(true)
 		p.produce(12, 24) // on the wire when the remote goes
@@ -205,7 +205,7 @@ func TestADeletedRemoteLeavesNoSeries(t *testing.T) {
 		require.Equal(t, "none", made.Nodes[0].LastError)
 		p.shipped(24)
 		require.Positive(t, p.source.value("narad_remote_resent_records_total"), "what was on the wire went again")
-		require.Len(t, left(), 7)
+		require.Len(t, left(), 6)
 
 		require.NoError(t, c.Remotes().Delete(t.Context(), "dr", true))
 		require.NoError(t, c.Detach(client.WithRequestID(t.Context(), "00000000000000f1"), "orders", "orders-dr", true))

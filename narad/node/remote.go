@@ -95,7 +95,7 @@ func (n *Node) openRemotes(ctx context.Context) error {
 // openLinks builds the writes of remotes and remote children.
 func (n *Node) openLinks(context.Context) error {
 	n.here.Links = link.New(link.Options{
-		NodeID: n.id, State: n.meta.State, Raft: n.meta, Leader: n.nodes, Vault: n.remote.vault, Keys: n.remote.keys,
+		NodeID: n.id, State: n.meta.State, Raft: n.meta, Ledger: n.meta, Leader: n.nodes, Vault: n.remote.vault, Keys: n.remote.keys,
 		Guard: n.remote.guard, Fan: n.nodes, Backlog: n.nodes, Lag: n.nodes, Cursors: n.nodes, Members: n.nodes, Audit: audit.New(n.log),
 		Admin: n.remote.isAdmin, Refused: n.remote.senders.Refused, Health: n.remote.health, Now: n.o.Now,
 		Unaudited: n.o.Unaudited,

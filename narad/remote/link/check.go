@@ -51,7 +51,7 @@ type found struct {
 	class      string
 	version    uint64 // of the credential that this node holds
 	targetID   string
-	peer       outbound.Peer // zero when the check failed or nobody may know
+	peer       outbound.Peer // zero when the check failed
 	warnings   []string
 	takes      *wire.Capabilities // asked for a dry run
 	retryAfter time.Duration
@@ -116,10 +116,9 @@ func (s *site) ask(ctx context.Context, p plan, entry vault.Entry) (found, error
 	return got, err
 }
 
-// addPeer adds what the connection told of the target to a check that passed. Without an allowlist a check must not tell what it found
-// at an address, so there is nothing to warn of either.
+// addPeer adds what the connection told of the target to a check that passed.
 func (s *site) addPeer(f *found, peer outbound.Peer) {
-	if f.class != "" || !s.o.Guard.HasAllowlist() {
+	if f.class != "" {
 		f.warnings = nil
 		return
 	}

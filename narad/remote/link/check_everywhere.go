@@ -25,10 +25,11 @@ type CheckAsk struct {
 	ParentID          string `json:"parent_id,omitempty"`
 }
 
-// CheckReply is a member's answer. TargetID is for the leader's comparison alone; what others may see is in the report.
+// CheckReply is a member's answer. TargetID and Warnings are for the leader alone; what others may see is in the report.
 type CheckReply struct {
 	Report       wire.Check `json:"report"` // without a result from a release that makes no check
 	TargetID     string     `json:"target_id,omitempty"`
+	Warnings     []string   `json:"warnings,omitempty"`
 	RetryAfterMS int64      `json:"retry_after_ms,omitempty"`
 	Spaced       bool       `json:"spaced,omitempty"` // nothing was checked: this node made one a moment ago
 }
@@ -52,7 +53,7 @@ func (s *Service) ServeCheck(ctx context.Context, q CheckAsk) CheckReply {
 		}
 		f = s.inspect(ctx, p, f, entry)
 	}
-	return CheckReply{Report: s.report(f), TargetID: f.targetID, RetryAfterMS: f.retryAfter.Milliseconds()}
+	return CheckReply{Report: s.report(f), TargetID: f.targetID, Warnings: f.warnings, RetryAfterMS: f.retryAfter.Milliseconds()}
 }
 
 // checked is what the members' checks come to.
@@ -69,12 +70,15 @@ type checked struct {
 // ID is what all have seen. A refusal carries `class` and the failing members' `checks`; nothing of the target's answer is in
 // it. One check of a remote begins every 5 s.
 func (s *site) checkTarget(ctx context.Context, p plan) (checked, error) {
-	c, err := s.checkEverywhere(ctx, p, !p.req.DryRun || s.o.Guard.HasAllowlist())
+	full := !p.req.DryRun || s.o.Guard.HasAllowlist()
+	c, err := s.checkEverywhere(ctx, p, full)
 	switch {
 	case err != nil:
 		return c, err
 	case c.class != "":
 		return c, s.failed(c)
+	case !full:
+		c.warnings = nil // they would tell what stands at any address
 	}
 	return c, nil
 }
@@ -139,7 +143,7 @@ func (c *checked) fold(replies map[string]CheckReply, silent []string, every tim
 	slices.SortFunc(c.reports, func(a, b wire.Check) int { return strings.Compare(a.Node, b.Node) })
 	for _, r := range c.reports {
 		c.class = cmp.Or(c.class, r.Class)
-		for _, w := range r.Warnings {
+		for _, w := range slices.Concat(r.Warnings, replies[r.Node].Warnings) {
 			if !slices.Contains(c.warnings, w) {
 				c.warnings = append(c.warnings, w)
 			}

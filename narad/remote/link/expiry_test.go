@@ -60,17 +60,23 @@ func TestACertificateThatExpiresSoon(t *testing.T) {
 	require.Positive(t, *shown.Nodes[0].RTTMS)
 }
 
-// Without an allowlist a check tells neither the certificate's end nor the connect time, nor warns of it: it would tell what stands at
-// any address.
+// Without an allowlist an attach warns all the same. A test and a dry run do not: they would tell what stands at any address.
 //
 // covers: way-is-checked, topics-match
-func TestACheckWithoutAnAllowlistTellsLittle(t *testing.T) {
+func TestAnAttachWithoutAnAllowlistStillWarns(t *testing.T) {
 	left := time.Hour
-	r, _ := expiring(t, &left)
+	r, end := expiring(t, &left)
+	r.target = topicAnswer(`{"name":"orders"}`)
+	warnings := []string{olderRelease, "the target's certificate expires within 14 days: at " + end.UTC().Format(time.RFC3339)}
 	got, err := r.Test(t.Context(), root, "dr", wire.TestRemote{Topic: "orders"})
 	require.NoError(t, err)
 	require.Equal(t, []wire.Check{{Node: "n1", Result: "pass", CredentialVersion: 1, Posture: sound()}}, got.Checks)
-	stub, err := r.Attach(t.Context(), root, "orders", attach("orders-dr"))
+	dry := attach("orders-dr")
+	dry.DryRun = true
+	stub, err := r.Attach(t.Context(), root, "orders", dry)
 	require.NoError(t, err)
 	require.Empty(t, stub.Warnings)
+	stub, err = r.Attach(t.Context(), root, "orders", attach("orders-dr"))
+	require.NoError(t, err)
+	require.Equal(t, warnings, stub.Warnings)
 }

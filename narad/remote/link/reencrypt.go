@@ -66,6 +66,10 @@ func (s *seat) reseal(ctx context.Context, w *write, out *wire.Reencrypted) (ind
 		}
 		read := r.CredentialVersion
 		changed, err := s.o.Keys.Reseal(s.o.State.Salt(), &r)
+		var at int64
+		if changed && err == nil {
+			at, err = s.sealedAt(r.KeyVersion)
+		}
 		if err != nil {
 			s.auditLeader(ctx, w, 0, err)
 		}
@@ -84,7 +88,7 @@ func (s *seat) reseal(ctx context.Context, w *write, out *wire.Reencrypted) (ind
 		}
 		done, err := s.propose(ctx, meta.Reseal{
 			Name: r.Name, ID: r.ID, CredentialVersion: read, Ciphertext: r.Ciphertext, KeyVersion: r.KeyVersion, Fingerprint: r.Fingerprint,
-			Origin: s.origin(w),
+			SealedAtMS: at, Origin: s.origin(w),
 		})
 		if kind := wire.KindOf(err); err != nil && (kind == wire.Conflict || kind == wire.NotFound) {
 			continue

@@ -163,3 +163,34 @@ func TestAReencryptNamesWhatItCannotOpen(t *testing.T) {
 	short, _ := r.lines()
 	require.Equal(t, []string{"remote.reencrypt a refused", "remote.reencrypt b refused", "remote.reencrypt c committed"}, short[3:])
 }
+
+// A member of an older release stops at an entry with a member that it does not know.
+func TestEntriesStayReadableDuringAnUpgrade(t *testing.T) {
+	r, _, now := rotated(t)
+	parent := r.topic("orders", weekMS)
+	r.apply(meta.AttachRemote{ParentID: parent.ID, ParentPartitions: 3, Topic: meta.Topic{
+		Name: "c", ID: meta.NewID(), Parent: "orders", AttachEpoch: meta.NewID(), AttachOffsets: make([]int64, 3), Remote: &meta.RemoteLink{Remote: "a"},
+	}})
+	r.raft.mixed, r.raft.entries, r.owners.lag.Complete = true, nil, false
+	r.works(r.Reencrypt(t.Context(), root))
+	r.remote("d")
+	require.NoError(t, r.Detach(t.Context(), root, "orders", "c", true))
+	require.Contains(t, r.logs.String(), "abandoned_incomplete")
+	for _, e := range r.raft.entries {
+		require.NotRegexp(t, "sealed_at_ms|incomplete", string(e))
+	}
+	r.raft.mixed = false
+	r.remote("e")
+	require.EqualValues(t, 5, r.raft.KeyUse(now.Version(r.raft.Salt())).Seals, "the count begins with the passwords that the key holds")
+}
+
+type wornOut struct{ Ledger }
+
+func (wornOut) KeyUse(string) meta.KeyUse { return meta.KeyUse{Seals: vault.MaxSeals} }
+
+func TestAKeyThatTheClusterWoreOutStoresNothing(t *testing.T) {
+	r, _, _ := rotated(t)
+	r.o.Ledger = wornOut{r.raft}
+	r.refused(errorOf(r.CreateRemote(t.Context(), root, r.create("d"))), wire.Precondition)
+	r.refused(errorOf(r.Reencrypt(t.Context(), root)), wire.Precondition)
+}

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"log/slog"
@@ -8,6 +9,7 @@ import (
 
 	"narad.example/narad/meta"
 	"narad.example/narad/remote/outbound"
+	"narad.example/narad/remote/vault"
 	"narad.example/narad/wire"
 )
 
@@ -190,13 +192,42 @@ func (s *seat) leadPut(ctx context.Context, w *write) (written, error) {
 			func() error { return s.checkStored(r) },
 			func() error { return checkLimits(r.Limits) },
 			func() error { return s.sameTargetAs(r.Name, r.URL) },
+			func() error { return s.admitSeal(&e) },
 		)
 		if err != nil {
 			return written{}, err
 		}
+		w.extra[0] = slog.String("fingerprint", r.Fingerprint) // it follows the salt
 		e.Origin = s.origin(w)
 		return s.propose(ctx, e)
 	})
+}
+
+// admitSeal dates the new password of an entry, if it has one. Of first remotes that were made at once each brings a salt of its own:
+// the later ones are sealed again under the one that stayed. What does not open here is left for the metadata to refuse.
+func (s *seat) admitSeal(e *meta.PutRemote) (err error) {
+	if len(e.Salt) == 0 {
+		return nil
+	}
+	if salt := s.o.State.Salt(); len(salt) > 0 && !bytes.Equal(salt, e.Salt) {
+		if password, shut := s.o.Keys.Open(e.Salt, &e.Remote); shut == nil {
+			defer clear(password)
+			if err = s.o.Keys.Seal(salt, &e.Remote, password); err != nil {
+				return err
+			}
+			e.Salt = salt
+		}
+	}
+	e.SealedAtMS, err = s.sealedAt(e.Remote.KeyVersion)
+	return err
+}
+
+// sealedAt is the time that makes a seal count, 0 while a member could not read it. It refuses a key that is worn out.
+func (s *seat) sealedAt(keyVersion string) (int64, error) {
+	if !s.counts() {
+		return 0, nil
+	}
+	return s.o.Now().UnixMilli(), vault.MaySeal(s.o.Ledger.KeyUse(keyVersion).Seals)
 }
 
 // checkStored checks what only a sound ingress sends.

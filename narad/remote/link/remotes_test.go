@@ -159,28 +159,6 @@ func TestPatch(t *testing.T) {
 	require.Equal(t, []string{"remote.create dr committed", "remote.update dr committed", "remote.update dr committed", "remote.update dr refused"}, short)
 }
 
-// The first salt that is applied stays.
-// covers: key-of-its-own
-func TestTwoFirstCreates(t *testing.T) {
-	r := newRig(t)
-	salted := func(name string) *meta.PutRemote {
-		rec := meta.Remote{Name: name, ID: meta.NewID(), URL: "https://example.com", Username: "copier", Limits: wire.DefaultLimits()}
-		put, err := r.seal(rec, canary, 0)
-		require.NoError(t, err)
-		return put
-	}
-	a, b := salted("a"), salted("b")
-	require.NotEqual(t, a.Salt, b.Salt)
-	r.works(r.submit(t.Context(), root, write{Kind: kindPutRemote, Put: a}))
-	r.refused(errorOf(r.submit(t.Context(), root, write{Kind: kindPutRemote, Put: b})), wire.Unavailable)
-	_, ok := r.raft.Remote("b")
-	require.False(t, ok)
-	_, err := r.submit(t.Context(), root, write{Kind: kindPutRemote, Put: salted("b")})
-	require.NoError(t, err, "the next try seals under the salt that stayed")
-	short, _ := r.lines()
-	require.Equal(t, []string{"remote.create a committed", "remote.create b refused", "remote.create b committed"}, short)
-}
-
 func TestSixtyFourRemotesAndOneName(t *testing.T) {
 	r := newRig(t)
 	for i := range meta.MaxRemotes {
@@ -233,4 +211,25 @@ func TestOutcomesThatNobodyKnows(t *testing.T) {
 	require.Equal(t, false, p.Fields["settled"])
 	short, _ := r.lines()
 	require.Equal(t, []string{"remote.create dr unknown", "remote.create dr refused", "remote.create dr committed"}, short)
+}
+
+// Each of several first remotes is sealed under a salt of its own, and the cluster keeps one.
+//
+// covers: key-of-its-own
+func TestFirstRemotesMadeAtOnceAreAllStored(t *testing.T) {
+	r := newRig(t)
+	r.leader.err = wire.Refuse(wire.Unavailable, "held back")
+	names := []string{"a", "b", "c"}
+	for _, name := range names {
+		r.refused(errorOf(r.CreateRemote(t.Context(), root, r.create(name))), wire.Unavailable)
+	}
+	for i, name := range names {
+		r.works(r.ServeRemoteWrite(t.Context(), []byte(r.leader.bodies[i])))
+		stored, _ := r.raft.Remote(name)
+		password, err := r.o.Keys.Open(r.raft.Salt(), &stored)
+		require.NoError(t, err)
+		require.Equal(t, canary, string(password))
+		_, lines := r.lines()
+		require.Equal(t, stored.Fingerprint, lines[i]["fingerprint"])
+	}
 }

@@ -42,6 +42,7 @@ type raft struct {
 	index   uint64
 	entries [][]byte
 	gate    error
+	mixed   bool // a member is of the first release with remotes
 	behind  error
 	propose error
 	term    uint64 // 0 while another node leads
@@ -101,6 +102,8 @@ func (r *raft) Barrier(context.Context) error {
 
 func (r *raft) ReleaseGate() error { return r.gate }
 
+func (r *raft) AllApply(meta.EntryType) bool { return !r.mixed }
+
 type leader struct {
 	s      *Service
 	bodies []string
@@ -117,6 +120,7 @@ func (l *leader) RemoteWrite(ctx context.Context, body []byte) ([]byte, error) {
 
 // owners answers for the parent's partitions and the members.
 type owners struct {
+	mu      sync.Mutex // guards order while several links are asked for
 	order   []string
 	offsets error
 	backlog BacklogReport
@@ -141,6 +145,8 @@ func (o *owners) Backlog(context.Context, meta.Topic) BacklogReport {
 }
 
 func (o *owners) Lag(context.Context, meta.Topic) LagReport {
+	o.mu.Lock()
+	defer o.mu.Unlock()
 	o.order = append(o.order, "lag")
 	return o.lag
 }
@@ -188,7 +194,7 @@ func newRig(t *testing.T, change ...func(*Options)) *rig {
 	log := slog.New(slog.NewJSONHandler(&r.logs, nil))
 	v := vault.New(vault.Options{State: r.raft.State, Keys: keys, Guard: guard, Dial: dial, Logger: log})
 	o := Options{
-		NodeID: "n1", State: r.raft.State, Raft: r.raft, Leader: r.leader, Vault: v, Keys: keys, Guard: guard, Fan: r.owners,
+		NodeID: "n1", State: r.raft.State, Raft: r.raft, Ledger: r.raft, Leader: r.leader, Vault: v, Keys: keys, Guard: guard, Fan: r.owners,
 		Backlog: r.owners, Lag: r.owners, Cursors: r.owners, Audit: audit.New(log), View: func(m meta.Topic) wire.Topic { return cluster.View(m, nil) },
 		Settings: Settings{Security: true, APIHopEncrypted: true},
 		Rates:    Rates{RemoteWrites: 1000, ChildWrites: 1000, CheckEvery: 1}, // no test but those of the rates meets them

@@ -35,6 +35,12 @@ type Raft interface {
 	LeaderMoved() <-chan struct{} // closed at the next change of who leads
 }
 
+// Ledger is the cluster's count of seals; *meta.Store is one.
+type Ledger interface {
+	KeyUse(version string) meta.KeyUse
+	AllApply(level meta.EntryType) bool
+}
+
 // OpRemoteWrite is the node RPC that carries a write to the leader; its handler is Service.ServeRemoteWrite.
 const OpRemoteWrite = "RemoteWrite"
 
@@ -105,7 +111,7 @@ type Cursors interface {
 	Blocked(ctx context.Context, parent, child meta.Topic, partition int) ([]wire.BlockedAt, error)
 }
 
-// Options of a Service. All are needed but Health, Members, Admin, Refused, Unaudited, Rates and Now.
+// Options of a Service. All are needed but Ledger, Health, Members, Admin, Refused, Unaudited, Rates and Now.
 type Options struct {
 	NodeID   string
 	State    Reader
@@ -119,6 +125,7 @@ type Options struct {
 	Lag      Lag
 	Cursors  Cursors
 	Audit    Auditor
+	Ledger   Ledger                           // nil counts nothing
 	Health   Health                           // nil shows nothing
 	Members  Members                          // nil on a node alone
 	Admin    func(user string) bool           // asked by the leader again; nil believes the node that took the write
@@ -196,6 +203,9 @@ func (s *seat) inTurn(ctx context.Context, end func() (written, error)) (written
 		return written{}, wire.Refuse(wire.Unavailable, "the leader is busy with other remote writes; try again").After(retrySoon)
 	}
 }
+
+// counts tells whether entries may carry the members of meta.LevelCounts.
+func (s *site) counts() bool { return s.o.Ledger != nil && s.o.Ledger.AllApply(meta.LevelCounts) }
 
 // posture refuses while this node must not have remotes.
 func (s *site) posture() error {

@@ -138,7 +138,11 @@ func told(a *meta.Abandoned) []slog.Attr {
 	if a == nil {
 		return nil
 	}
-	return []slog.Attr{slog.Int64("abandoned_lag_messages", a.LagMessages), slog.Int64("abandoned_dispatch_backlog", a.DispatchBacklog)}
+	attrs := []slog.Attr{slog.Int64("abandoned_lag_messages", a.LagMessages), slog.Int64("abandoned_dispatch_backlog", a.DispatchBacklog)}
+	if a.Incomplete {
+		attrs = append(attrs, slog.Bool("abandoned_incomplete", true))
+	}
+	return attrs
 }
 
 // writeLines writes the leader's line, and one for each link that a parent's delete ended.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"narad.example/narad/meta"
 	"narad.example/narad/wire"
@@ -28,8 +29,15 @@ func (s *seat) readUnshipped(ctx context.Context, parent meta.Topic) unshippedRe
 	cancel()
 	then, cancel := context.WithTimeout(ctx, lagTime)
 	defer cancel()
-	for _, l := range s.links(parent.Name) {
-		r.lags[l.AttachEpoch] = s.o.Lag.Lag(then, l)
+	links := s.links(parent.Name)
+	lags := make([]LagReport, len(links))
+	var asking sync.WaitGroup
+	for i := range links { // all at once: in turn, a silent owner would use up the time of the later ones
+		asking.Go(func() { lags[i] = s.o.Lag.Lag(then, links[i]) })
+	}
+	asking.Wait()
+	for i := range links {
+		r.lags[links[i].AttachEpoch] = lags[i]
 	}
 	return r
 }
@@ -69,7 +77,11 @@ func (s *seat) mayAbandon(ctx context.Context, w *write, parent meta.Topic, link
 			backlog += n
 		}
 		w.abandoned = &meta.Abandoned{LagMessages: u.LagMessages, DispatchBacklog: backlog}
+		w.abandoned.Incomplete = !u.LagComplete || len(u.NotAnswering) > 0 || len(u.BacklogOverScanLimit) > 0
 		w.extra = told(w.abandoned)
+		if !s.counts() {
+			w.abandoned.Incomplete = false // this leader's line has the mark, the entry cannot carry it
+		}
 		return nil
 	}
 	if clean {

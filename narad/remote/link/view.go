@@ -97,16 +97,13 @@ func (s *Service) node(r meta.Remote) wire.RemoteNode {
 	return n
 }
 
-// key describes the key that new passwords are sealed under: since when, by the oldest password that it holds.
+// key describes the key that new passwords are sealed under.
 func (s *Service) key() wire.RemoteKey {
 	k := wire.RemoteKey{KeyVersion: s.o.Keys.Version(s.o.State.Salt())}
-	first := int64(0)
-	for _, r := range s.o.State.Remotes() {
-		if r.KeyVersion == k.KeyVersion && (first == 0 || r.SetAtMS < first) {
-			first = r.SetAtMS
-		}
+	if s.o.Ledger == nil {
+		return k
 	}
-	if first != 0 {
+	if first := s.o.Ledger.KeyUse(k.KeyVersion).FirstMS; first != 0 {
 		k.FirstSealedAt = instant(first)
 		k.AgeSeconds = max(0, s.o.Now().Sub(time.UnixMilli(first)).Truncate(time.Second).Seconds())
 	}

@@ -143,7 +143,7 @@ func (s *seat) lead(ctx context.Context, w *write) (written, error) {
 	if err := s.o.Raft.ReleaseGate(); err != nil {
 		return written{}, err
 	}
-	if w.Admin && s.o.Admin != nil {
+	if w.Admin && s.o.Admin != nil && s.o.Settings.Security { // with security off there is no user to look up
 		w.Admin = s.o.Admin(w.Actor)
 	}
 	switch {

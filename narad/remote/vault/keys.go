@@ -17,8 +17,16 @@ import (
 	"narad.example/narad/wire"
 )
 
-// MaxSeals is how often one key may seal on a node: with random nonces more would risk that one comes twice.
+// MaxSeals is how often one key may seal: with random nonces more would risk that one comes twice.
 const MaxSeals = 1 << 30
+
+// MaySeal refuses one more seal to a key that has made MaxSeals.
+func MaySeal(made int64) error {
+	if made >= MaxSeals {
+		return wire.Refuse(wire.Precondition, "the key has sealed as often as it may; rotate the cluster secret")
+	}
+	return nil
+}
 
 // Why a ciphertext does not open. Neither says anything about the password.
 var (
@@ -123,9 +131,9 @@ func (k *Keys) Seal(salt []byte, r *meta.Remote, password []byte) error {
 	if err != nil {
 		return wire.Refuse(wire.Internal, "the key cannot be derived")
 	}
-	if d.seals.Add(1) > MaxSeals {
+	if err = MaySeal(d.seals.Add(1) - 1); err != nil {
 		d.seals.Add(-1)
-		return wire.Refuse(wire.Precondition, "the key has sealed as often as it may; rotate the cluster secret")
+		return err
 	}
 	out := make([]byte, headBytes, headBytes+len(password)+d.aead.Overhead())
 	out[0] = format
