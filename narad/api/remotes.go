@@ -9,7 +9,6 @@ import (
 // ofRemote is a handler of a remote's route, for admins alone.
 func ofRemote(h handler) handler {
 	return func(c *call) (answer, error) {
-		c.nameRemote(c.r.PathValue("remote"))
 		if err := c.remotesAdmin(); err != nil {
 			return answer{}, err
 		}

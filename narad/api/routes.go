@@ -151,6 +151,9 @@ func (s *Server) serve(rt route) http.Handler {
 				names = append(names, r.PathValue(member))
 			}
 			c.target = strings.Join(names, "/")
+			if name := r.PathValue("remote"); name != "" {
+				c.nameRemote(name) // here, since a request may be refused before its handler
+			}
 		}
 		a, err := c.run(handle)
 		if c.event != "" {
@@ -158,7 +161,7 @@ func (s *Server) serve(rt route) http.Handler {
 			if err != nil {
 				status = statusOf(c, err)
 			}
-			s.o.Audit.Write(r.Context(), audit.Line{
+			s.o.Audit.Keep(r.Context(), audit.Line{
 				Event: c.event, Actor: c.actor(), Target: cut(c.target, 400), Outcome: c.outcome(status, err), Status: status,
 				RequestID: c.requestID, Extra: c.extra,
 			})

@@ -199,11 +199,15 @@ func TestNoSecretInLogOrAudit(t *testing.T) {
 		}
 	}
 	w.do(req{method: "PUT", path: "/v1/users/writer/password", body: `{"new_password":"` + secret + `","x":1}`})
+	for method, rest := range map[string]string{"PATCH": "!", "POST": "!/test"} {
+		form := map[string]string{"Content-Type": "text/plain", "X-Narad-Client": ""}
+		require.Equal(t, 415, w.do(req{method: method, path: "/v1/remotes/" + secret + rest, body: "{}", header: form}).Code)
+	}
 	all := w.log.String() + w.audit.String()
 	require.NotContains(t, all, "hunter2")
 	require.NotContains(t, all, "host.example")
 	require.NotContains(t, all, "spy")
-	require.Equal(t, 6, strings.Count(w.audit.String(), `"msg":"audit"`))
+	require.Equal(t, 8, strings.Count(w.audit.String(), `"msg":"audit"`))
 }
 
 // covers: clients-go-on

@@ -2,7 +2,7 @@
 //
 // It promises that a line has always the same members under the same names, that the log level never holds one back, and that
 // nothing is written beyond what stands in the Line: passwords, URLs and remote usernames never enter one, which is the
-// caller's part. It runs no loop.
+// caller's part. Retry is its one loop; whoever calls Keep runs it.
 //
 // Refused: a file of its own. The line goes where the log goes, so that one collector keeps both in order.
 package audit
@@ -10,6 +10,7 @@ package audit
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -27,7 +28,7 @@ const (
 )
 
 // Line is one audit line. Status 0 is left out: a leader line has none. Extra may carry host, fingerprint,
-// credential_version, force, abandoned_lag_messages, abandoned_dispatch_backlog, index, replayed, dry_run, settled.
+// credential_version, force, abandoned_lag_messages, abandoned_dispatch_backlog, abandoned_incomplete, index, replayed, dry_run, settled.
 type Line struct {
 	Event     string
 	Actor     string
@@ -40,8 +41,14 @@ type Line struct {
 
 // Log writes lines.
 type Log struct {
+	OnDrop func() // told of each line that Keep has no room for; set before the first use, or nil
+
 	handler slog.Handler
 	lost    atomic.Int64
+
+	mu      sync.Mutex // guards what follows
+	waiting []slog.Record
+	dropped int // since the log was last told
 }
 
 // New makes a Log that writes through the handler of l.
@@ -51,7 +58,9 @@ func New(l *slog.Logger) *Log {
 
 // Write writes one line, whatever level the log has: it hands the record to the handler without asking whether the level is on. It is
 // false when the log's writer refused the line.
-func (l *Log) Write(ctx context.Context, line Line) bool {
+func (l *Log) Write(ctx context.Context, line Line) bool { return l.handle(ctx, record(line)) }
+
+func record(line Line) slog.Record {
 	rec := slog.NewRecord(time.Now(), slog.LevelInfo, "audit", 0)
 	rec.AddAttrs(slog.String("event", line.Event), slog.String("actor", line.Actor), slog.String("target", line.Target),
 		slog.String("outcome", line.Outcome))
@@ -60,6 +69,10 @@ func (l *Log) Write(ctx context.Context, line Line) bool {
 	}
 	rec.AddAttrs(slog.String("request_id", line.RequestID))
 	rec.AddAttrs(line.Extra...)
+	return rec
+}
+
+func (l *Log) handle(ctx context.Context, rec slog.Record) bool {
 	if err := l.handler.Handle(ctx, rec); err != nil {
 		l.lost.Add(1)
 		return false
@@ -67,5 +80,5 @@ func (l *Log) Write(ctx context.Context, line Line) bool {
 	return true
 }
 
-// Lost counts the lines that the log's writer refused; there is nowhere else to say so.
+// Lost counts the lines that the log's writer refused, also those that were written later.
 func (l *Log) Lost() int64 { return l.lost.Load() }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"log/slog"
 	"testing"
 
@@ -41,4 +42,21 @@ func TestLostLinesAreCounted(t *testing.T) {
 	l := New(slog.New(slog.NewJSONHandler(full{}, nil)))
 	require.False(t, l.Write(t.Context(), Line{Event: "topic.create"}))
 	require.EqualValues(t, 1, l.Lost())
+}
+
+// covers: audit-trail
+func TestLinesThatFindNoRoomAreToldOnce(t *testing.T) {
+	log := struct{ io.Writer }{full{}}
+	l, drops := New(slog.New(slog.NewJSONHandler(&log, nil))), 0
+	l.OnDrop = func() { drops++ }
+	for range maxWaiting + 3 {
+		l.Keep(t.Context(), Line{Event: "topic.create"})
+	}
+	var out bytes.Buffer
+	for _, log.Writer = range []io.Writer{full{}, &out, &out} {
+		l.flush(t.Context())
+	}
+	require.Equal(t, 3, drops)
+	require.Equal(t, maxWaiting+1, bytes.Count(out.Bytes(), []byte("\n")))
+	require.Contains(t, out.String(), `"lines":3}`)
 }

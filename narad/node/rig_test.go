@@ -371,6 +371,8 @@ func (m *machine) get(path string, admin bool) (status int, body string) {
 
 // lines is a node's log.
 type lines struct {
+	full atomic.Bool // every line is refused
+
 	mu    sync.Mutex // guards what follows
 	all   bytes.Buffer
 	muted bool
@@ -386,6 +388,9 @@ func (l *lines) mute(on bool) {
 func (l *lines) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.full.Load() {
+		return 0, errors.New("no space left")
+	}
 	if l.muted {
 		return len(p), nil
 	}

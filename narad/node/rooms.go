@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"golang.org/x/crypto/bcrypt"
@@ -57,7 +58,7 @@ func (n *Node) prepare(context.Context) (err error) {
 		return err
 	}
 	if h := n.cfg.HTTP; h.TLSCertFile != "" {
-		n.front.certs, err = newCertificates(h.TLSCertFile, h.TLSKeyFile)
+		n.front.certs, err = newCertificates(h.TLSCertFile, h.TLSKeyFile, n.log)
 	}
 	return err
 }
@@ -89,7 +90,7 @@ func (s *site) checkMetadata() error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("setting storage.data_dir: %w", err)
 	}
-	if len(topics) > 0 {
+	if slices.ContainsFunc(topics, isTopicDir) {
 		return fmt.Errorf("setting storage.data_dir: %w: bring %s back, or name another folder", errNoMetadata, s.raftLog())
 	}
 	return nil

@@ -33,13 +33,19 @@ func (n *Node) serve(context.Context) error {
 	case h.MetricsUnauthenticated:
 		access = api.MetricsEveryone
 	}
+	trail := audit.New(n.log)
+	trail.OnDrop = n.metrics.Broker.Errors.WithLabelValues("audit", "lost").Inc
+	n.base.run("audit lines", trail.Retry)
+	if n.front.certs != nil {
+		n.loops.run("certificate", n.front.certs.follow)
+	}
 	links := apiLinks{n.here.Links}
 	moves := &cluster.Moves{Meta: n.meta, Member: n.meta.Member, Dead: n.member.dead, Current: n.nodes.Current}
 	server := api.New(api.Options{
 		Control: n.control, Users: n.users, Topics: n.topics, Listing: n.nodes, Links: links, Remotes: links,
 		Moves: moves, Mover: moves, Members: ask.Members{Nodes: n.nodes, Log: n.log},
 		Producer: &ask.Producer{Nodes: n.nodes}, Consumer: timedConsumer{&ask.Consumer{Nodes: n.nodes}, n.metrics.Topics},
-		Replica: n.nodes, Health: n, Audit: audit.New(n.log), Logger: n.log, Older: n.o.Older,
+		Replica: n.nodes, Health: n, Audit: trail, Logger: n.log, Older: n.o.Older,
 		Limits: api.Limits{
 			BatchBytesInFlight: h.MaxBatchBodyBytesInFlight, ConsumesPerIdentity: cmp.Or(h.MaxConsumeInFlightPerUser, math.MaxInt),
 			ProducesPerIdentity: h.MaxProduceInFlightPerUser,

@@ -121,6 +121,9 @@ func (u *upkeep) sweep(ctx context.Context) error {
 	}
 }
 
+// isTopicDir tells a topic's folder from what others put beside it, such as a copy or lost+found.
+func isTopicDir(d fs.DirEntry) bool { return d.IsDir() && meta.IsID(d.Name()) }
+
 // unknown lists the topic incarnations that have data here and no record.
 func (u *upkeep) unknown() []string {
 	dirs, err := u.o.FS.ReadDir(u.topicsDir())
@@ -132,7 +135,7 @@ func (u *upkeep) unknown() []string {
 	}
 	var out []string
 	for _, d := range dirs {
-		if _, known := u.meta.TopicByID(d.Name()); d.IsDir() && !known {
+		if _, known := u.meta.TopicByID(d.Name()); isTopicDir(d) && !known {
 			out = append(out, d.Name())
 		}
 	}
