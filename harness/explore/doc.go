@@ -2,6 +2,9 @@
 // processes, and makes the ones that fail as small as they can be. Soak is its mode for hours on real clusters: it plays rounds, which have several
 // nodes on a side, and stops at the first broken promise. Both roll from the same parts, go through the same loop and keep the same account.
 //
+// Most schedules have one node on each side, and are about the link. Each eighth has three and three, uses the source as a queue too, and has the faults
+// of clusters: between nodes, in a phase of a move, changes that a member misses, another cluster secret.
+//
 // It promises: a schedule or a round follows from the seed and its number alone, down to the byte; it is a valid scenario; it asks for nothing that
 // the design does not owe (everything heals before the load ends, and there is traffic before, during and after each fault). A failure is kept as a
 // scenario file that names its seed, its judge and the command that runs it again. What shrinks keeps failing by the same judge; a schedule that

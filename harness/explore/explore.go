@@ -21,6 +21,7 @@ type Options struct {
 	Count       int           // schedules at most; 0 is no limit
 	First       int           // the number of the first schedule
 	Out         string        // the folder of this exploration
+	Clusters    bool          // only the schedules of three and three nodes are played
 	MinimizeFor time.Duration // for one failure
 	Runner      Runner
 	Say         io.Writer // progress lines
@@ -138,7 +139,11 @@ func (e *explorer) explore(ctx context.Context, dir string) error {
 			defer t.Stop()
 			over = t.C
 		}
-		for n := e.o.First; e.o.Count == 0 || n < e.o.First+e.o.Count; n++ {
+		for n, handed := e.o.First, 0; e.o.Count == 0 || handed < e.o.Count; n++ {
+			if e.o.Clusters && n%ClustersEvery != 0 {
+				continue
+			}
+			handed++
 			job := Job{Number: n, Seed: e.o.Seed, Scenario: e.roll(n), Dir: filepath.Join(dir, fmt.Sprintf("%04d", n))}
 			select {
 			case jobs <- job:

@@ -120,10 +120,16 @@ func kindsOf(many int, roll func(number int) *scenarios.Scenario) map[string]boo
 		seen["trouble that lasts"] = seen["trouble that lasts"] || len(s.Expect.Waits) > 0
 		for _, f := range s.Faults {
 			seen["fault "+f.Kind()] = true
+			for _, aim := range append([]string{f.Phase, f.RotateSecret}, f.Misses...) {
+				seen["aim "+aim] = true
+			}
 			_, found := scenarios.Alias(f.Node())
 			for kind, is := range map[string]bool{"flap": f.Flap != nil, "parts": f.Parts(), "paces": f.Paces(), "found": found} {
 				seen[kind] = seen[kind] || is
 			}
+		}
+		for kind, is := range map[string]bool{"consumers": len(s.Consumers) > 0, "pinned": s.Load[0].Pinned > 0, "keyless": s.Load[0].Keyless > 0} {
+			seen[kind] = seen[kind] || is
 		}
 		for _, st := range s.Steps {
 			seen["step "+st.Action] = true
@@ -144,7 +150,7 @@ func kindsOf(many int, roll func(number int) *scenarios.Scenario) map[string]boo
 	return seen
 }
 
-// TestAllKindsAreMade wants every kind of thing that the generator can do within a few hundred schedules, and rounds.
+// TestAllKindsAreMade wants every kind of thing that the generator can do within a thousand schedules, and some hundred rounds.
 func TestAllKindsAreMade(t *testing.T) {
 	prefixed := func(prefix string, names ...string) (out []string) {
 		for _, n := range names {
@@ -156,9 +162,20 @@ func TestAllKindsAreMade(t *testing.T) {
 		[]string{"flap", "fake", "real"}, prefixed("from ", "attach", "unconsumed", "earliest"), prefixed("attach ", "before", "after", "step"), prefixed("answer ", soft...), prefixed("answer ", hard...),
 		prefixed("fault ", "latency", "bandwidth", "slow_close", "timeout", "reset_peer", "slicer", "limit_data", "cut", "kill", "stop", "pause", "clock", "slow_fsync", "full", "power_loss", "torn"),
 		prefixed("step ", "attach", "detach", "pause", "resume", "skip", "set_limits", "target_password", "rotate_password"))
-	schedules := kindsOf(600, func(n int) *scenarios.Scenario { return Schedule(7, n) })
+	schedules := kindsOf(1000, func(n int) *scenarios.Scenario { return Schedule(7, n) })
 	for _, w := range slices.Concat(both, []string{"fault start", "many partitions", "trouble that lasts", "topic " + quietTopic, "topic " + troubledTopic}, prefixed("answer ", lasting...)) {
 		require.True(t, schedules[w], "a schedule with %s", w)
+	}
+	clusters := kindsOf(100, func(n int) *scenarios.Scenario {
+		s := Schedule(7, n*ClustersEvery)
+		require.Equal(t, []int{3, 3}, []int{s.Source.Nodes, s.Target.Nodes})
+		return s
+	})
+	for _, w := range slices.Concat(
+		[]string{"consumers", "pinned", "keyless", "parts", "paces", "step move", "step reencrypt"}, prefixed("topic ", childTopic, delayedTopic),
+		prefixed("aim ", "copying", "frozen", "handing_over", "remotes", "users", "topics", "at_once", "in_turn"),
+	) {
+		require.True(t, clusters[w], "clusters with %s", w)
 	}
 	rounds := kindsOf(400, func(n int) *scenarios.Scenario { return Round(7, n, grounds()[3]) })
 	for _, w := range append(both, "parts", "paces", "found", "fault restart", "fault rolling", "fault transfer", "step move") {

@@ -100,7 +100,7 @@ func party(d dice, side string) string {
 	return fmt.Sprintf("%s-%d", side, d.between(1, 3))
 }
 
-// aNode is one of a source and a target of one node each, without a throw for a fake.
+// aNode is any node, without a throw for a fake.
 func aNode(d dice, s *scenarios.Scenario) string {
 	if s.Target.Nodes == 0 {
 		return sourceNode

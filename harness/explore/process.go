@@ -88,7 +88,11 @@ func (w *Workers) serve(ctx context.Context, starter *spawn.Spawner, jobs <-chan
 			}
 			p, err = start(ctx, starter, w.Command, []string{OneProcessor, lazyGC}, log)
 			own = log.Name()
-			if err = errors.Join(err, log.Close()); err != nil {
+			err = errors.Join(err, log.Close())
+			if p == nil && over(ctx) { // it ended between the job and its worker
+				return nil
+			}
+			if err != nil {
 				return err
 			}
 		}

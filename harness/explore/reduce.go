@@ -30,15 +30,25 @@ func changes(s *scenarios.Scenario) []change {
 			})
 		}
 	}
+	for _, name := range []string{childTopic, delayedTopic} {
+		out = append(out, func(s *scenarios.Scenario) bool { return withoutTopic(s, name) })
+	}
+	out = append(out, singleTarget, singleSource, withoutConsumers)
 	out = append(out, earlier, shorter, slower, withoutConfig, withoutLimits)
 	for i := range s.Links {
 		out = append(out, plainerLink(i)...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Topics)) {
 		out = append(out, func(s *scenarios.Scenario) bool {
-			was := s.Topics[name].Partitions
-			s.Topics[name] = scenarios.Topic{Partitions: 3}
-			return was != 3
+			t := s.Topics[name]
+			changed := set(&t.Partitions, 3)
+			s.Topics[name] = t
+			for _, st := range s.Steps {
+				if st.Partition != nil && name == firstTopic {
+					*st.Partition %= 3
+				}
+			}
+			return changed
 		})
 	}
 	for i := range s.Load {
@@ -77,11 +87,35 @@ func withoutLink(s *scenarios.Scenario, i int) bool {
 	s.Links = slices.Delete(s.Links, i, i+1)
 	s.Steps = slices.DeleteFunc(s.Steps, func(st scenarios.Step) bool { return st.Link == gone.Child })
 	if !slices.ContainsFunc(s.Links, func(l scenarios.Link) bool { return l.Parent == gone.Parent }) {
-		delete(s.Topics, gone.Parent)
-		s.Load = slices.DeleteFunc(s.Load, func(l scenarios.Traffic) bool { return l.Topic == gone.Parent })
+		withoutTopic(s, gone.Parent)
 	}
 	return true
 }
+
+// withoutTopic takes a topic away with its load, its consumers and its local children.
+func withoutTopic(s *scenarios.Scenario, name string) bool {
+	_, had := s.Topics[name]
+	delete(s.Topics, name)
+	s.Load = slices.DeleteFunc(s.Load, func(l scenarios.Traffic) bool { return l.Topic == name })
+	s.Consumers = slices.DeleteFunc(s.Consumers, func(c scenarios.Consumers) bool { return c.Topic == name })
+	for child, t := range s.Topics {
+		if t.Parent == name {
+			withoutTopic(s, child)
+		}
+	}
+	return had
+}
+
+func withoutConsumers(s *scenarios.Scenario) bool {
+	had := len(s.Consumers) > 0
+	s.Consumers = []scenarios.Consumers{}
+	return had
+}
+
+// A side becomes one node. That is no valid scenario while a fault or a step needs the others.
+func singleSource(s *scenarios.Scenario) bool { return set(&s.Source.Nodes, 1) }
+
+func singleTarget(s *scenarios.Scenario) bool { return set(&s.Target.Nodes, 1) }
 
 // withoutFault takes a fault away, and the start that ends it.
 func withoutFault(s *scenarios.Scenario, i int) bool {
@@ -117,6 +151,9 @@ func withoutStep(s *scenarios.Scenario, i int) bool {
 			}
 		}
 		return false // it belongs to a detach
+	}
+	if gone.Action == "reencrypt" { // without it the next rotation loses the passwords
+		return !slices.ContainsFunc(s.Faults, func(f scenarios.Fault) bool { return f.RotateSecret != "" && f.At > gone.At })
 	}
 	return gone.To != "recorded" && gone.Action != "resume"
 }
@@ -157,7 +194,7 @@ const head = 5 * second
 func shorter(s *scenarios.Scenario) bool {
 	end := 8 * second
 	for _, f := range s.Faults {
-		end = max(end, f.At+f.For+tail)
+		end = max(end, f.At+lasts(&f)+tail)
 	}
 	for _, st := range s.Steps {
 		end = max(end, st.At+tail)
@@ -216,6 +253,8 @@ func plainerLoad(i int) []change {
 	return on(func(s *scenarios.Scenario) *scenarios.Traffic { return &s.Load[i] },
 		func(l *scenarios.Traffic) bool { return set(&l.Keys, 1) },
 		func(l *scenarios.Traffic) bool { return set(&l.Keys, max(l.Keys/2, 1)) },
+		func(l *scenarios.Traffic) bool { return becomes(&l.Keyless, 0) },
+		func(l *scenarios.Traffic) bool { return becomes(&l.Pinned, 0) },
 		func(l *scenarios.Traffic) bool { return becomes(&l.NastyKeys, false) },
 		func(l *scenarios.Traffic) bool { return becomes(&l.Payload, plain) },
 		func(l *scenarios.Traffic) bool { return !l.NastyKeys && set(&l.Batch, 1) })
@@ -224,12 +263,26 @@ func plainerLoad(i int) []change {
 func plainerFault(i int) []change {
 	return on(func(s *scenarios.Scenario) *scenarios.Fault { return &s.Faults[i] },
 		func(f *scenarios.Fault) bool { return becomes(&f.Flap, nil) },
+		func(f *scenarios.Fault) bool { return becomes(&f.Silent, false) },
+		func(f *scenarios.Fault) bool { return becomes(&f.OneWay, false) },
+		func(f *scenarios.Fault) bool {
+			return f.RotateSecret != "" && becomes(&f.RotateSecret, scenarios.AtOnce)
+		},
+		missesNo("remotes"), missesNo("users"), missesNo("topics"),
 		func(f *scenarios.Fault) bool {
 			return f.For > 0 && f.Flap == nil && set(&f.For, max(whole(f.For/2), 2*second))
 		},
 		func(f *scenarios.Fault) bool {
 			return f.Disk != nil && set(&f.Disk.Delay, max(whole(f.Disk.Delay/2), tenth))
 		})
+}
+
+func missesNo(what string) func(*scenarios.Fault) bool {
+	return func(f *scenarios.Fault) bool {
+		had := len(f.Misses)
+		f.Misses = slices.DeleteFunc(f.Misses, func(m string) bool { return m == what })
+		return len(f.Misses) < had
+	}
 }
 
 func plainerAnswer(i int) []change {

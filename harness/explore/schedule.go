@@ -36,6 +36,7 @@ type generator struct {
 
 // manner is what schedules and rounds differ in, beside what happens in them.
 type manner struct {
+	windows   []string           // of a schedule
 	of        string             // whose dice are thrown
 	fakes     int                // percent of targets that are one
 	handOvers []int              // records of a small one
@@ -52,8 +53,12 @@ type manner struct {
 // not be gone by any deadline behind a slow link, and it has keys for every partition.
 var (
 	ofSchedules = manner{
-		of: "explore", fakes: 30, handOvers: []int{1, 3, 10, 50}, takes: []string{"pause", "stop", "kill", "kill, then start"}, low: 20, high: 60,
+		of: "explore", windows: ofSchedule, fakes: 30, handOvers: []int{1, 3, 10, 50}, takes: []string{"pause", "stop", "kill", "kill, then start"}, low: 20, high: 60,
 		batches: []int{1, 2, 5, 10, 20}, keys: []int{1, 5, 20, 50}, nasty: 5, largest: 32 << 10,
+	}
+	ofThrees = manner{
+		of: "explore", windows: ofClusters, handOvers: []int{3, 10, 50}, takes: []string{"pause", "stop", "kill", "kill"}, low: 20, high: 80, starts: 4 * second,
+		batches: []int{2, 4}, keys: []int{50, 100}, nasty: 5, largest: 1 << 10,
 	}
 	ofRounds = manner{
 		of: "soak", fakes: 20, handOvers: []int{20, 100}, takes: []string{"pause", "stop", "restart", "kill", "kill"}, low: 30, high: 120, starts: 6 * second,
@@ -70,6 +75,11 @@ func Schedule(seed uint64, number int) *scenarios.Scenario {
 		Source:   scenarios.Cluster{Nodes: 1},
 		Expect:   scenarios.Expect{Drained: drained},
 	}}
+	if number%ClustersEvery == 0 {
+		g.manner = ofThrees
+		g.clusters()
+		return g.s
+	}
 	if g.dice("neighbours").percent(5) {
 		g.limits()
 		g.neighbours()
@@ -98,7 +108,7 @@ const (
 )
 
 // Round makes the round of that number of a soak under a seed. It is pure, and asks as Schedule does for nothing that is not owed. Other than a
-// schedule of Schedule it has several nodes on a side, more faults one after the other, and the times that real processes need.
+// schedule of Schedule it has more faults one after the other and the times that real processes need.
 func Round(seed uint64, number int, on Ground) *scenarios.Scenario {
 	g := &generator{manner: ofRounds, on: on, seed: seed, number: number, s: &scenarios.Scenario{
 		Name:   fmt.Sprintf("soak round %d of seed %d", number, seed),

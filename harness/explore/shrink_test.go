@@ -78,11 +78,32 @@ func TestShrinkKeepsAnAnswerOfTheScript(t *testing.T) {
 	require.Empty(t, out.Scenario.Faults)
 }
 
+// covers: failures-replay
+func TestShrinkKeepsTheNodesAndTheMoveThatAFaultNeeds(t *testing.T) {
+	bug := func(s *scenarios.Scenario) bool {
+		return s.Topics[delayedTopic].Delay > 0 && slices.ContainsFunc(s.Faults, func(f scenarios.Fault) bool { return f.Phase == "frozen" })
+	}
+	start := full(t, func(s *scenarios.Scenario) bool {
+		return bug(s) && len(s.Topics) >= 3 && len(s.Faults) >= 3 && s.Load[0].Pinned > 0 && s.Topics[delayedTopic].Partitions > 3
+	})
+	out, err := Shrink(t.Context(), start, 1000, func(_ context.Context, s *scenarios.Scenario) (bool, error) { return bug(s), nil })
+	require.NoError(t, err)
+	s := out.Scenario
+	require.Equal(t, []int{3, 1}, []int{s.Source.Nodes, s.Target.Nodes})
+	require.Len(t, s.Faults, 1)
+	require.Len(t, s.Steps, 1)
+	require.Less(t, *s.Steps[0].Partition, s.Topics[firstTopic].Partitions)
+	require.Len(t, s.Topics, 2)
+	require.Equal(t, 3, s.Topics[delayedTopic].Partitions)
+	require.Empty(t, s.Consumers)
+	require.Zero(t, s.Load[0].Pinned+s.Load[0].Keyless)
+}
+
 // TestShrinkOfAnythingIsValid lets runs fail at random, and wants every scenario that is run to be valid and the last one to fail.
 func TestShrinkOfAnythingIsValid(t *testing.T) {
 	for seed := range uint64(25) {
 		d := dice{workload.Source(seed, "what fails")}
-		start := Schedule(seed, 1)
+		start := Schedule(seed, int(seed%2))
 		last := start
 		out, err := Shrink(t.Context(), start, 20, func(_ context.Context, s *scenarios.Scenario) (bool, error) {
 			text, err := scenarios.Marshal(s)

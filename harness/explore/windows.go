@@ -32,7 +32,7 @@ func (g *generator) fewWindows(calm bool) {
 		count = d.between(0, 2)
 	}
 	for range count {
-		at = g.window(d, at, ofSchedule) + d.tenths(20, 60)
+		at = g.window(d, at, g.windows) + d.tenths(20, 60)
 	}
 	g.end = max(at+d.tenths(30, 60), 20*second)
 	if g.fake {
@@ -121,9 +121,14 @@ func (g *generator) window(d dice, at scenarios.Duration, kinds []string) scenar
 		g.fault(f)
 		return at + f.For + 4*second
 	case "move":
-		partition := d.between(0, g.s.Topics[firstTopic].Partitions-1)
-		g.s.Steps = append(g.s.Steps, scenarios.Step{At: at, Action: "move", Link: g.s.Links[0].Child, Partition: &partition, Expect: 202})
+		g.move(d, at)
 		return at + 8*second
+	case "phase":
+		return g.hitMove(d, at)
+	case "misses":
+		return g.missChanges(d, at)
+	case "secret":
+		return g.rotateSecret(d, at)
 	}
 	return g.takeNode(d, at, someNode(d, g.s))
 }

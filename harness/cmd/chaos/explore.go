@@ -23,7 +23,7 @@ type exploreFlags struct {
 	seed                            uint64
 	count, first, workers, keepFree int
 	out, backend, narad             string
-	soak                            bool
+	soak, clusters                  bool
 }
 
 // The hidden commands that start a worker.
@@ -56,6 +56,7 @@ func exploreCommand() *cobra.Command {
 	c.Flags().StringVar(&f.out, "out", "", "where failures go (default reports/out/explore/<seed>)")
 	c.Flags().IntVar(&f.workers, "workers", runtime.NumCPU(), "worker processes at a time (default: one a core)")
 	c.Flags().DurationVar(&f.minimize, "minimize-for", 2*time.Minute, "how long one failure may be shrunk")
+	c.Flags().BoolVar(&f.clusters, "clusters", false, fmt.Sprintf("play only the schedules of three nodes on each side, which are one in %d", explore.ClustersEvery))
 	c.Flags().BoolVar(&f.soak, "soak", false, "play rounds on real clusters; the flags that follow are for them")
 	c.Flags().DurationVar(&f.round, "round", 2*time.Minute, fmt.Sprintf("how long a round breaks things, %s to %s; starting, draining and judging come on top", explore.ShortestRound, explore.LongestRound))
 	c.Flags().StringVar(&f.backend, "backend", backendAuto, "auto, container, process or sim; auto takes containers when an engine answers, else processes")
@@ -67,7 +68,7 @@ func exploreCommand() *cobra.Command {
 
 // Flags that mean something in one mode alone.
 var (
-	ofSchedules = []string{"workers", "minimize-for"}
+	ofSchedules = []string{"workers", "minimize-for", "clusters"}
 	ofRounds    = []string{"round", "backend", "keep-free-mib", "narad"}
 )
 
@@ -109,7 +110,7 @@ func exploring(ctx context.Context, out io.Writer, f exploreFlags) error {
 	say(out, "seed %d, into %s\n", f.seed, f.out)
 	workers := &explore.Workers{Command: []string{self, exploreWorker}, Count: f.workers, Dir: filepath.Join(f.out, "workers")}
 	s, err := explore.Run(ctx, explore.Options{
-		Seed: f.seed, For: f.limit, Count: f.count, First: f.first, Out: f.out, MinimizeFor: f.minimize, Runner: workers, Say: out,
+		Seed: f.seed, For: f.limit, Count: f.count, First: f.first, Clusters: f.clusters, Out: f.out, MinimizeFor: f.minimize, Runner: workers, Say: out,
 	})
 	summarize(out, &s)
 	if rerr := os.RemoveAll(workers.Dir); err == nil {

@@ -14,7 +14,7 @@ import (
 func TestExploreWantsAnEnd(t *testing.T) {
 	_, err := chaos(t, "explore")
 	require.Equal(t, run.ExitInvalid, code(err))
-	for _, wrong := range []string{"--workers=0", "--backend=process", "--soak --workers=2", "--soak --round=1s"} {
+	for _, wrong := range []string{"--workers=0", "--backend=process", "--soak --workers=2", "--soak --clusters", "--soak --round=1s"} {
 		_, err = chaos(t, append([]string{"explore", "--count=3"}, strings.Fields(wrong)...)...)
 		require.Equal(t, run.ExitInvalid, code(err), wrong)
 	}
