@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -13,7 +14,7 @@ const ClustersEvery = 8
 // ofClusters are the windows of such a schedule. What single nodes meet as well is rare here.
 var ofClusters = slices.Concat(
 	often("phase", 6), often("misses", 3), often("secret", 2), often("parted", 3), often("owner", 2), often("disk", 2),
-	[]string{"leader", "majority", "rolling", "transfer", "paced", "way", "move", "link", "both", "admin"},
+	[]string{"leader", "majority", "dead", "rolling", "transfer", "paced", "way", "move", "link", "both", "admin"},
 )
 
 // Local children of the first topic.
@@ -67,7 +68,6 @@ func (g *generator) move(d dice, at scenarios.Duration) {
 
 // hitMove hits a move in one of its phases, for a shorter time than after which the leader would end it.
 func (g *generator) hitMove(d dice, at scenarios.Duration) scenarios.Duration {
-	g.move(d, at+tenth)
 	f := scenarios.Fault{At: at, For: d.tenths(20, 80), During: "move of " + firstTopic, Phase: pick(d, "copying", "frozen", "handing_over")}
 	node := "source " + pick(d, scenarios.Giver, scenarios.Giver, scenarios.Taker, scenarios.Taker, "leader")
 	switch pick(d, "kill", "kill", "stop", "pause", "cut", "apart", "power", "full") {
@@ -81,11 +81,17 @@ func (g *generator) hitMove(d dice, at scenarios.Duration) scenarios.Duration {
 		f.Cut, f.Silent, f.Carries, f.Between = true, d.percent(50), pick(d, "all", "raft", "rpc"), []string{node, "source"}
 	case "apart":
 		f.Cut, f.Silent, f.Carries, f.Between = true, d.percent(50), "all", []string{"source giver", "source taker"}
-	case "power":
+	case "power": // it takes only what no sync has made safe, and any node may be the one
+		for n := range g.s.Source.Nodes {
+			g.fault(scenarios.Fault{At: at, For: 10 * second, Disk: &scenarios.Disk{Node: fmt.Sprintf("source-%d", n+1), Fault: "slow_fsync", Files: "all", Delay: 3 * tenth}})
+		}
+		f.At += second
+		at += 4 * second // the move is slower too
 		f.Disk = &scenarios.Disk{Node: node, Fault: pick(d, "power_loss", "torn"), Files: "all"}
 	default:
 		f.Disk, f.For = &scenarios.Disk{Node: node, Fault: "full", Files: "all"}, max(f.For, 4*second)
 	}
+	g.move(d, f.At+tenth)
 	g.fault(f)
 	return at + f.For + 12*second
 }

@@ -72,6 +72,9 @@ func (g *generator) majority(d dice, at scenarios.Duration, side string) scenari
 func (g *generator) part(d dice, at scenarios.Duration, side string) scenarios.Duration {
 	f := scenarios.Fault{At: at, For: d.tenths(80, 150), Cut: true, Silent: d.percent(50), OneWay: d.percent(40), Carries: pick(d, "all", "all", "raft", "rpc")}
 	f.Between = []string{party(d, side), side}
+	if f.OneWay && !f.Silent && f.Carries == "raft" {
+		f.Between[0] = side + " leader" // a follower dials nobody
+	}
 	g.fault(f)
 	return at + f.For + 8*second
 }

@@ -123,6 +123,10 @@ func (g *generator) window(d dice, at scenarios.Duration, kinds []string) scenar
 	case "move":
 		g.move(d, at)
 		return at + 8*second
+	case "dead": // for longer than the others wait for it
+		f := scenarios.Fault{At: at, For: d.tenths(330, 400), Kill: owner(d, g.s, several(d, g.s))}
+		g.fault(f)
+		return at + f.For + 12*second
 	case "phase":
 		return g.hitMove(d, at)
 	case "misses":
