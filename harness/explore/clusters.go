@@ -37,7 +37,7 @@ func (g *generator) clusters() {
 	g.queues()
 }
 
-// queues adds what people do beside links: records without a key and for one partition, local children, and consumers.
+// queues adds what people do beside links: records without a key and for one partition, local children, topics that come and go, and consumers.
 func (g *generator) queues() {
 	d := g.dice("queues")
 	l := &g.s.Load[0]
@@ -52,6 +52,9 @@ func (g *generator) queues() {
 			t.Delay = d.tenths(20, 80)
 		}
 		g.s.Topics[name], topics = t, append(topics, name)
+	}
+	if d.percent(50) {
+		g.s.Churn = &scenarios.Churn{Rounds: d.between(1, 4)}
 	}
 	consumed := pick(d, topics...)
 	t := g.s.Topics[consumed]

@@ -128,7 +128,7 @@ func kindsOf(many int, roll func(number int) *scenarios.Scenario) map[string]boo
 				seen[kind] = seen[kind] || is
 			}
 		}
-		for kind, is := range map[string]bool{"consumers": len(s.Consumers) > 0, "pinned": s.Load[0].Pinned > 0, "keyless": s.Load[0].Keyless > 0} {
+		for kind, is := range map[string]bool{"churn": s.Churn != nil, "consumers": len(s.Consumers) > 0, "pinned": s.Load[0].Pinned > 0, "keyless": s.Load[0].Keyless > 0} {
 			seen[kind] = seen[kind] || is
 		}
 		for _, st := range s.Steps {
@@ -172,7 +172,7 @@ func TestAllKindsAreMade(t *testing.T) {
 		return s
 	})
 	for _, w := range slices.Concat(
-		[]string{"consumers", "pinned", "keyless", "parts", "paces", "step move", "step reencrypt"}, prefixed("topic ", childTopic, delayedTopic),
+		[]string{"consumers", "churn", "pinned", "keyless", "parts", "paces", "step move", "step reencrypt"}, prefixed("topic ", childTopic, delayedTopic),
 		prefixed("aim ", "copying", "frozen", "handing_over", "remotes", "users", "topics", "at_once", "in_turn"),
 	) {
 		require.True(t, clusters[w], "clusters with %s", w)

@@ -33,7 +33,7 @@ func changes(s *scenarios.Scenario) []change {
 	for _, name := range []string{childTopic, delayedTopic} {
 		out = append(out, func(s *scenarios.Scenario) bool { return withoutTopic(s, name) })
 	}
-	out = append(out, singleTarget, singleSource, withoutConsumers)
+	out = append(out, singleTarget, singleSource, withoutConsumers, withoutChurn)
 	out = append(out, earlier, shorter, slower, withoutConfig, withoutLimits)
 	for i := range s.Links {
 		out = append(out, plainerLink(i)...)
@@ -111,6 +111,8 @@ func withoutConsumers(s *scenarios.Scenario) bool {
 	s.Consumers = []scenarios.Consumers{}
 	return had
 }
+
+func withoutChurn(s *scenarios.Scenario) bool { return becomes(&s.Churn, nil) }
 
 // A side becomes one node. That is no valid scenario while a fault or a step needs the others.
 func singleSource(s *scenarios.Scenario) bool { return set(&s.Source.Nodes, 1) }

@@ -84,7 +84,7 @@ func TestShrinkKeepsTheNodesAndTheMoveThatAFaultNeeds(t *testing.T) {
 		return s.Topics[delayedTopic].Delay > 0 && slices.ContainsFunc(s.Faults, func(f scenarios.Fault) bool { return f.Phase == "frozen" })
 	}
 	start := full(t, func(s *scenarios.Scenario) bool {
-		return bug(s) && len(s.Topics) >= 3 && len(s.Faults) >= 3 && s.Load[0].Pinned > 0 && s.Topics[delayedTopic].Partitions > 3
+		return bug(s) && s.Churn != nil && len(s.Faults) >= 3 && s.Load[0].Pinned > 0 && s.Topics[delayedTopic].Partitions > 3
 	})
 	out, err := Shrink(t.Context(), start, 1000, func(_ context.Context, s *scenarios.Scenario) (bool, error) { return bug(s), nil })
 	require.NoError(t, err)
@@ -96,6 +96,7 @@ func TestShrinkKeepsTheNodesAndTheMoveThatAFaultNeeds(t *testing.T) {
 	require.Len(t, s.Topics, 2)
 	require.Equal(t, 3, s.Topics[delayedTopic].Partitions)
 	require.Empty(t, s.Consumers)
+	require.Nil(t, s.Churn)
 	require.Zero(t, s.Load[0].Pinned+s.Load[0].Keyless)
 }
 
