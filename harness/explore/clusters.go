@@ -8,8 +8,8 @@ import (
 	"narad.example/scenarios"
 )
 
-// ClustersEvery says which schedules have three nodes on each side: those whose number it divides. One of them costs as much as four others.
-const ClustersEvery = 8
+// ClustersEvery says which schedules have three nodes on each side: those whose number it divides. One of them costs as much as three others.
+const ClustersEvery = 6
 
 // ofClusters are the windows of such a schedule. What single nodes meet as well is rare here.
 var ofClusters = slices.Concat(

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema.json
 # A node of a move dies, or the two are parted, while the partition is copied, while it is frozen and while it is handed over.
 #
-# What breaks it: a partition that stays frozen for a taker that died, a giver that forgets its fence over a restart and takes records that the taker
-# never gets, acks and positions that a second attempt leaves behind.
+# What breaks it: a partition that stays frozen for an attempt that was replaced, a taker that builds on what it had copied before its death, acks and
+# positions that a second attempt leaves behind.
 name: a move is hit in each of its phases
 covers: [dispatched-in-order, cluster-heals, cursor-moves-along, queue-semantics, no-gap, order-is-judged, duplicates-are-explained]
 backends: {only: [sim], reason: only the simulation can hold a move in a phase}
