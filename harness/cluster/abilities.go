@@ -85,7 +85,7 @@ type Mover interface {
 // Phases of a move.
 const (
 	Copying     = "copying"      // the giver serves the partition
-	Frozen      = "frozen"       // nobody serves it, and the giver would thaw it by the clock
+	Frozen      = "frozen"       // nobody serves it
 	HandingOver = "handing_over" // the giver is fenced, and the taker is about to become the owner
 )
 

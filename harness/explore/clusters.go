@@ -14,7 +14,7 @@ const ClustersEvery = 6
 // ofClusters are the windows of such a schedule. What single nodes meet as well is rare here.
 var ofClusters = slices.Concat(
 	often("phase", 6), often("misses", 3), often("secret", 2), often("parted", 3), often("owner", 2), often("disk", 2),
-	[]string{"leader", "majority", "dead", "rolling", "transfer", "paced", "way", "move", "link", "both", "admin"},
+	[]string{"leader", "majority", "dead", "takeover", "rolling", "transfer", "paced", "way", "move", "link", "both", "admin"},
 )
 
 // Local children of the first topic.
@@ -97,6 +97,17 @@ func (g *generator) hitMove(d dice, at scenarios.Duration) scenarios.Duration {
 	g.move(d, f.At+tenth)
 	g.fault(f)
 	return at + f.For + 12*second
+}
+
+// loseGiver takes the giver of a frozen partition away for so long that the taker goes on without it. One that is cut off lives on meanwhile.
+func (g *generator) loseGiver(d dice, at scenarios.Duration) scenarios.Duration {
+	f := scenarios.Fault{At: at, For: d.tenths(1150, 1400), During: "move of " + firstTopic, Phase: "frozen", Kill: "source giver"}
+	if d.percent(50) {
+		f.Kill, f.Cut, f.Silent, f.Carries, f.Between = "", true, d.percent(50), "all", []string{f.Kill, "source"}
+	}
+	g.move(d, at+tenth)
+	g.fault(f)
+	return at + f.For + 20*second
 }
 
 // missChanges cuts a member off while its cluster changes.

@@ -20,7 +20,7 @@ func TestEverySeedGivesAValidScheduleAndTheSameTwice(t *testing.T) {
 		if _, calm := s.Topics[quietTopic]; !calm {
 			end := owesOnlyWhatIsOwed(t, s, 3*second)
 			require.GreaterOrEqual(t, end, 20*second)
-			require.LessOrEqual(t, end, 240*second)
+			require.LessOrEqual(t, end, map[int]scenarios.Duration{1: 4 * minute, 3: 9 * minute}[s.Source.Nodes])
 		}
 	}
 }

@@ -129,6 +129,8 @@ func (g *generator) window(d dice, at scenarios.Duration, kinds []string) scenar
 		return at + f.For + 12*second
 	case "phase":
 		return g.hitMove(d, at)
+	case "takeover":
+		return g.loseGiver(d, at)
 	case "misses":
 		return g.missChanges(d, at)
 	case "secret":
