@@ -19,6 +19,7 @@ const OpHeartbeat = "Heartbeat"
 const (
 	HeartbeatInterval = 5 * time.Second
 	DeadAfter         = 30 * time.Second
+	heartbeatSoon     = time.Second
 )
 
 // Leadership tells who leads; *meta.Store is one.
@@ -67,11 +68,27 @@ func (h *Heartbeats) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var counted time.Time
 	for ctx.Err() == nil {
-		h.count(h.beat(ctx, body))
-		pause(ctx, HeartbeatInterval)
+		taken := h.beat(ctx, body)
+		if taken || time.Since(counted) >= HeartbeatInterval { // the tries between two heartbeats are not missed ones
+			h.count(taken)
+			counted = time.Now()
+		}
+		pause(ctx, h.next(taken))
 	}
 	return nil
+}
+
+// next is the time until the next heartbeat. Records of a key leave their partition for as long as its owner counts as dead, so a member that is back
+// tells the leader soon, and the others ask soon.
+func (h *Heartbeats) next(taken bool) time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !taken || !h.leads && len(h.dead) > 0 {
+		return heartbeatSoon
+	}
+	return HeartbeatInterval
 }
 
 func (h *Heartbeats) count(taken bool) {

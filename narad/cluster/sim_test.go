@@ -248,6 +248,21 @@ func TestTheLeaderDies(t *testing.T) {
 	})
 }
 
+// Records of a key go to other partitions for as long as any node counts their owner as dead.
+func TestAMemberThatIsBackSoonCountsAsAliveEverywhere(t *testing.T) {
+	inSim(t, func(t *testing.T, s *sim) {
+		leader := s.settled()
+		away := s.other(leader)
+		s.stop(away)
+		third := s.follower(leader)
+		s.until("it counts as dead", func() bool { return third.hearts.Dead(away) })
+		s.start(away)
+		s.settled()
+		time.Sleep(2500 * time.Millisecond)
+		require.False(t, third.hearts.Dead(away))
+	})
+}
+
 func (s *sim) other(than string) string {
 	for id := range s.nodes {
 		if id != than {
