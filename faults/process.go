@@ -148,7 +148,7 @@ func (p *Process) started(ctx context.Context, n cluster.Node, begin time.Time) 
 	if err := p.start(ctx, n); err != nil {
 		return false, nil, err
 	}
-	answer := answers(ctx, n)
+	answer := lives(ctx, n)
 	took := time.Since(begin)
 	return answer == nil && took >= p.Slow, Evidence{"answers": answer == nil, "took_ms": ms(took)}, nil
 }
@@ -189,6 +189,15 @@ func answers(ctx context.Context, n cluster.Node) error {
 	return err
 }
 
+// lives is nil for a node that answers, if only that it is healthy: one that is started while its cluster has no leader for it refuses all else.
+func lives(ctx context.Context, n cluster.Node) error {
+	err := answers(ctx, n)
+	if err != nil {
+		_, err = n.Client().Health(ctx)
+	}
+	return err
+}
+
 // Heal brings the node back, and asks it something.
 func (p *Process) Heal(ctx context.Context, rig cluster.Rig) (bool, Evidence, error) {
 	n, err := rig.Node(p.Node)
@@ -205,7 +214,7 @@ func (p *Process) Heal(ctx context.Context, rig cluster.Rig) (bool, Evidence, er
 		err = p.start(ctx, n)
 	}
 	if err == nil {
-		err = answers(ctx, n)
+		err = lives(ctx, n)
 	}
 	if err == nil && !n.Running() {
 		err = errors.New("the node answers and does not run")

@@ -29,6 +29,10 @@ var duplicates = judge{
 			f.lack("no record was accepted on the wire")
 			return
 		}
+		if i := slices.IndexFunc(s.Facts.Links, func(l ledger.Link) bool { return !slices.Contains(s.Facts.Parents, l.Parent) }); i >= 0 {
+			f.lack("parent %s was not read to its end", s.Facts.Links[i].Parent)
+			return
+		}
 		var looked []string
 		records := numbersOf(s)
 		for remote, topics := range topicsOf(s) {

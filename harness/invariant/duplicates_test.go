@@ -194,3 +194,10 @@ func TestARecordThatWasAnsweredInPeaceDoesNotComeAgain(t *testing.T) {
 		given{ledger.Fail, "came again", fault(ledger.Fault{Kind: "slow_fsync", On: "source-1", Start: 9000, End: 9500})},
 	)
 }
+
+// covers: duplicates-are-explained
+func TestWhatWasNotReadOfAParentIsNoDuplicate(t *testing.T) {
+	s := hand(20)
+	s.Parent, s.Facts.Parents = s.Parent[:5], nil
+	expect(t, duplicates, s, ledger.Inconclusive, "was not read to its end")
+}

@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -40,7 +43,13 @@ const spanRecords = 500
 // readTopic replays a whole topic, partition by partition, from its oldest record to the high watermark that it had when the reading began.
 // The records come in the order of partition and offset. The nodes are asked in turn, one span each.
 func readTopic(ctx context.Context, nodes []cluster.Node, topic string, readers int) ([]ledger.Stored, error) {
-	detail, err := nodes[0].Client().Topic(ctx, topic, nil)
+	var detail wire.TopicDetail
+	err := pastMoves(ctx, func() (err error) {
+		if detail, err = nodes[0].Client().Topic(ctx, topic, nil); err == nil && detail.Partial {
+			return errPartial
+		}
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -69,11 +78,28 @@ func readTopic(ctx context.Context, nodes []cluster.Node, topic string, readers 
 	return slices.Concat(found...), err
 }
 
+var errPartial = errors.New("the owner of a partition did not answer")
+
+// pastMoves asks again for some seconds while a partition is unavailable: a cluster evens out its members unasked, also while it is read.
+func pastMoves(ctx context.Context, ask func() error) (err error) {
+	began := time.Now()
+	until(ctx, 100*time.Millisecond, func() bool {
+		err = ask()
+		away := errors.Is(err, errPartial) || answerOf(err, 0).Status == http.StatusServiceUnavailable
+		return !away || time.Since(began) >= lookLimit
+	})
+	return err
+}
+
 func readSpan(ctx context.Context, n cluster.Node, topic string, s span) ([]ledger.Stored, error) {
 	var out []ledger.Stored
 	c := n.Client()
 	for offset := s.from; offset < s.to; {
-		m, err := c.Replay(ctx, topic, s.partition, offset)
+		var m *wire.Message
+		err := pastMoves(ctx, func() (err error) {
+			m, err = c.Replay(ctx, topic, s.partition, offset)
+			return err
+		})
 		if err != nil {
 			return out, fmt.Errorf("replay %d/%d: %w", s.partition, offset, err)
 		}
