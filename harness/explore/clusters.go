@@ -8,8 +8,8 @@ import (
 	"narad.example/scenarios"
 )
 
-// ClustersEvery says which schedules have three nodes on each side: those whose number it divides. One of them costs as much as three others.
-const ClustersEvery = 6
+// ClustersEvery says which schedules have three nodes on each side: those whose number it divides. One of them costs as much as four others.
+const ClustersEvery = 8
 
 // ofClusters are the windows of such a schedule. What single nodes meet as well is rare here.
 var ofClusters = slices.Concat(
@@ -133,10 +133,10 @@ func (g *generator) rotateSecret(d dice, at scenarios.Duration) scenarios.Durati
 	return at + second
 }
 
-// lasts is how long a fault takes at most. Of three nodes that are restarted in turn each may take ten seconds to stop and to be ready.
+// lasts is how long a fault takes at most. Of three nodes that are restarted in turn two may wait ten seconds for the others, at a stop and at a start.
 func lasts(f *scenarios.Fault) scenarios.Duration {
 	if f.Rolling != "" || f.RotateSecret == scenarios.InTurn {
-		return 3 * (f.For + 10*second)
+		return 3*f.For + 40*second
 	}
 	return f.For
 }

@@ -2,7 +2,7 @@
 // processes, and makes the ones that fail as small as they can be. Soak is its mode for hours on real clusters: it plays rounds, which have several
 // nodes on a side, and stops at the first broken promise. Both roll from the same parts, go through the same loop and keep the same account.
 //
-// Most schedules have one node on each side, and are about the link. Each sixth has three and three, uses the source as a queue too, and has the faults
+// Most schedules have one node on each side, and are about the link. Each eighth has three and three, uses the source as a queue too, and has the faults
 // of clusters: between nodes, in a phase of a move, changes that a member misses, another cluster secret.
 //
 // It promises: a schedule or a round follows from the seed and its number alone, down to the byte; it is a valid scenario; it asks for nothing that
