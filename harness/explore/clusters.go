@@ -23,8 +23,11 @@ const (
 	delayedTopic = "later"
 )
 
+// threes fills what only schedules of three and three nodes have.
+type threes struct{ *generator }
+
 // clusters makes a schedule of three and three nodes, whose source is used as a queue too.
-func (g *generator) clusters() {
+func (g threes) clusters() {
 	g.s.Source.Nodes, g.s.Target.Nodes = 3, 3
 	g.fill(g.fewWindows)
 	if g.dice("snapshots").percent(40) { // a member that was away gets a snapshot instead of the log
@@ -38,7 +41,7 @@ func (g *generator) clusters() {
 }
 
 // queues adds what people do beside links: records without a key and for one partition, local children, topics that come and go, and consumers.
-func (g *generator) queues() {
+func (g threes) queues() {
 	d := g.dice("queues")
 	l := &g.s.Load[0]
 	l.Keyless, l.Pinned = pick[scenarios.Percent](d, 0, 10, 30), pick[scenarios.Percent](d, 0, 10, 30)
@@ -70,7 +73,7 @@ func (g *generator) move(d dice, at scenarios.Duration) {
 }
 
 // hitMove hits a move in one of its phases, for a shorter time than after which the leader would end it.
-func (g *generator) hitMove(d dice, at scenarios.Duration) scenarios.Duration {
+func (g threes) hitMove(d dice, at scenarios.Duration) scenarios.Duration {
 	f := scenarios.Fault{At: at, For: d.tenths(20, 80), During: "move of " + firstTopic, Phase: pick(d, "copying", "frozen", "handing_over")}
 	node := "source " + pick(d, scenarios.Giver, scenarios.Giver, scenarios.Taker, scenarios.Taker, "leader")
 	switch pick(d, "kill", "kill", "stop", "pause", "cut", "apart", "power", "full") {
@@ -100,7 +103,7 @@ func (g *generator) hitMove(d dice, at scenarios.Duration) scenarios.Duration {
 }
 
 // loseGiver takes the giver of a frozen partition away for so long that the taker goes on without it. One that is cut off lives on meanwhile.
-func (g *generator) loseGiver(d dice, at scenarios.Duration) scenarios.Duration {
+func (g threes) loseGiver(d dice, at scenarios.Duration) scenarios.Duration {
 	f := scenarios.Fault{At: at, For: d.tenths(1150, 1400), During: "move of " + firstTopic, Phase: "frozen", Kill: "source giver"}
 	if d.percent(50) {
 		f.Kill, f.Cut, f.Silent, f.Carries, f.Between = "", true, d.percent(50), "all", []string{f.Kill, "source"}
@@ -111,7 +114,7 @@ func (g *generator) loseGiver(d dice, at scenarios.Duration) scenarios.Duration 
 }
 
 // missChanges cuts a member off while its cluster changes.
-func (g *generator) missChanges(d dice, at scenarios.Duration) scenarios.Duration {
+func (g threes) missChanges(d dice, at scenarios.Duration) scenarios.Duration {
 	side := pick(d, "source", "source", "target")
 	f := scenarios.Fault{
 		At: at, For: d.tenths(150, 200), Between: []string{party(d, side), side}, Cut: true, Silent: d.percent(50), Carries: pick(d, "all", "raft"),
@@ -125,7 +128,7 @@ func (g *generator) missChanges(d dice, at scenarios.Duration) scenarios.Duratio
 }
 
 // rotateSecret gives the source another cluster secret. The re-encrypt lets later starts do without the old one.
-func (g *generator) rotateSecret(d dice, at scenarios.Duration) scenarios.Duration {
+func (g threes) rotateSecret(d dice, at scenarios.Duration) scenarios.Duration {
 	f := scenarios.Fault{At: at, For: d.tenths(15, 30), RotateSecret: pick(d, scenarios.AtOnce, scenarios.AtOnce, scenarios.InTurn)}
 	g.fault(f)
 	at += lasts(&f) + 10*second

@@ -77,7 +77,7 @@ func Schedule(seed uint64, number int) *scenarios.Scenario {
 	}}
 	if number%ClustersEvery == 0 {
 		g.manner = ofThrees
-		g.clusters()
+		threes{g}.clusters()
 		return g.s
 	}
 	if g.dice("neighbours").percent(5) {

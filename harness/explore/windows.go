@@ -128,13 +128,13 @@ func (g *generator) window(d dice, at scenarios.Duration, kinds []string) scenar
 		g.fault(f)
 		return at + f.For + 12*second
 	case "phase":
-		return g.hitMove(d, at)
+		return threes{g}.hitMove(d, at)
 	case "takeover":
-		return g.loseGiver(d, at)
+		return threes{g}.loseGiver(d, at)
 	case "misses":
-		return g.missChanges(d, at)
+		return threes{g}.missChanges(d, at)
 	case "secret":
-		return g.rotateSecret(d, at)
+		return threes{g}.rotateSecret(d, at)
 	}
 	return g.takeNode(d, at, someNode(d, g.s))
 }
