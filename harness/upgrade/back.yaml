@@ -41,4 +41,6 @@ expect:
   drained: 120s
   never: {orders-to-b: [rejected_record, target_replaced, target_missing, no_batch_produce, forbidden]}
   logs: [{message: "metadata replica stopped: an entry cannot be applied by this release; upgrade this node", is: == 0}]
-relax: [{judge: lag is true, reason: "the node that is asked stays of the earlier build, whose lag leaves the ingress out"}]
+relax:
+  - {judge: duplicates explained, reason: the earlier build repeats a slab that the present one left half sent}
+  - {judge: lag is true, reason: "the node that is asked stays of the earlier build, whose lag leaves the ingress out"}
