@@ -47,6 +47,7 @@ func (c *churn) run(ctx context.Context) {
 		// What got no clear answer may still be applied, so that nothing can be expected of that name any more.
 		name := fmt.Sprintf("%s%d", scenarios.ChurnPrefix, len(abandoned)+1)
 		l := &life{name: name, round: round, node: nodes[round%len(nodes)], passwords: [2]string{c.newSecret(), c.newSecret()}}
+		l.earlier = c.s.Source.Release != ""
 		if !c.live(ctx, l) {
 			abandoned = append(abandoned, l)
 		}

@@ -20,6 +20,7 @@ type life struct {
 	round     int
 	node      cluster.Node
 	passwords [2]string
+	earlier   bool // nodes may be of an earlier build, which does not know all that a tenancy asks for
 
 	shown string // what the last answer said beside its status
 	late  bool   // trouble at the source would explain it, as it does records that are missing
@@ -39,7 +40,7 @@ func (l *life) child() string { return l.name + "-child" }
 func (l *life) user() string { return fmt.Sprintf("%s-%d", l.name, l.round) }
 
 func (l *life) trials() []trial {
-	if (l.round+1)%tenancyEvery == 0 {
+	if (l.round+1)%tenancyEvery == 0 && !l.earlier {
 		return l.tenancy()
 	}
 	first, second := &account{l.user(), l.passwords[0]}, &account{l.user(), l.passwords[1]}
