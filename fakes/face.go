@@ -19,7 +19,7 @@ const (
 	FaceExpired     = "expired"       // a certificate that has expired
 	FaceNotYetValid = "not_yet_valid" // one that is for next year
 	FaceOtherName   = "other_name"    // one for another name
-	FaceOtherCA     = "other_ca"      // one of the rig's other authority
+	FaceOtherCA     = "other_ca"      // one of the rig's other authority, with 300 days left
 	FaceOldTLS      = "tls_1.1"       // TLS 1.1 at most
 	FaceAlert       = "alert"         // an alert instead of a handshake
 	FaceStall       = "stall"         // the handshake is never answered
@@ -48,7 +48,7 @@ func (ca *CA) Faces(now time.Time, other *CA, hosts ...string) (map[string]Cert,
 		FaceExpired:     {ca, now.Add(-validity - 24*time.Hour), hosts},
 		FaceNotYetValid: {ca, now.Add(validity + 24*time.Hour), hosts},
 		FaceOtherName:   {ca, now, []string{"another.invalid"}},
-		FaceOtherCA:     {other, now, hosts},
+		FaceOtherCA:     {other, now.Add(-65 * 24 * time.Hour), hosts},
 	} {
 		cert, err := of.ca.Issue(of.at, of.hosts...)
 		if err != nil {

@@ -51,6 +51,7 @@ var Shown = map[string]string{
 	"lag_messages": "number", "lag_seconds": "number", "retention_headroom_seconds": "number", "verified_seconds_ago": "number",
 	"success_seconds_ago": "number", "next_offset": "number", "partitions": "number",
 	"partitions_uneven": "number", "partitions_with_parent": "number", // from the listing of the members
+	"certificate_days": "number", // from the link's remote
 }
 
 // answers are the members of the answers that a step can ask for, with the words that each may be; class is any check class of

@@ -11,8 +11,9 @@ const (
 	fakeUser  = "link"
 )
 
-// Where a node finds its cluster secret, and the one before a rotation.
+// Where a node finds the admin's password, its cluster secret, and the one before a rotation.
 const (
+	adminEnv    = "NARAD_ADMIN_PASSWORD"
 	secretEnv   = "NARAD_CLUSTER_SECRET"
 	previousEnv = "NARAD_CLUSTER_SECRET_PREVIOUS"
 )
@@ -35,7 +36,12 @@ func newSecrets(random func(name string) []byte) Secrets {
 
 // env is the secret part of a node's environment.
 func (s *Secrets) env(side string) map[string]string {
-	return map[string]string{"NARAD_ADMIN_PASSWORD": s.Admin, secretEnv: s.Cluster[side]}
+	return map[string]string{adminEnv: s.Admin, secretEnv: s.Cluster[side]}
+}
+
+// Environ is the environment that gives a node these secrets.
+func Environ(admin, secret, previous string) []string {
+	return []string{adminEnv + "=" + admin, secretEnv + "=" + secret, previousEnv + "=" + previous}
 }
 
 // random returns n bytes of the system's random source.

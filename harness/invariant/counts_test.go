@@ -128,7 +128,10 @@ func TestPlaced(t *testing.T) {
 	apart := func(s *ledger.Scenario) { s.Parent[3].Partition = 1 }
 	expectEach(t, placed, rested,
 		given{ledger.Fail, "others of its key in 0", apart},
-		given{ledger.Pass, "6 records", underFault(apart)},
+		given{ledger.Fail, "others of its key in 0", underFault(apart)},
+		given{ledger.Pass, "6 records", underFault(func(s *ledger.Scenario) { apart(s); s.Faults[0].End = 20_000 })},
+		given{ledger.Pass, "6 records", underFault(func(s *ledger.Scenario) { apart(s); s.Faults[0].Kind = "full" })},
+		given{ledger.Pass, "6 records", underFault(func(s *ledger.Scenario) { apart(s); s.Operations[0].Bytes = 32 << 20 })},
 		given{ledger.Fail, "is twice", func(s *ledger.Scenario) { s.Parent = append(s.Parent, s.Parent[0]) }},
 		given{ledger.Fail, "refused with 429", underFault(func(s *ledger.Scenario) { s.Operations[0].Status = http.StatusTooManyRequests })},
 		given{ledger.Fail, "is in bills", func(s *ledger.Scenario) { s.Parent[0].Topic = "bills" }},

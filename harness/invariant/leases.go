@@ -162,7 +162,8 @@ var emptied = judge{
 		for at, events := range leasesOf(s) {
 			at.id = "" // a lease does not know that of a tiny record
 			settled[at] = slices.ContainsFunc(events, func(e *ledger.Lease) bool {
-				return e.What == ledger.Acked && (e.Status == http.StatusNoContent || e.Status == 0 || e.Status >= 500)
+				unknown := e.Status == 0 || e.Status >= 500 && e.Status != http.StatusServiceUnavailable // 503 says that nothing was done
+				return e.What == ledger.Acked && (e.Status == http.StatusNoContent || unknown)
 			})
 		}
 		for i := range s.Facts.Consumed {

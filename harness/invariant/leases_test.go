@@ -72,6 +72,8 @@ func TestLeases(t *testing.T) {
 		}, want: NameEmptied},
 		"never acked":                  {run: consumed(), want: NameEmptied},
 		"an ack that nobody answered":  {run: consumed(settled(500, ledger.Acked, 0))},
+		"an ack that may be done":      {run: consumed(settled(500, ledger.Acked, http.StatusBadGateway))},
+		"gone after a refused ack":     {run: consumed(settled(500, ledger.Acked, http.StatusServiceUnavailable)), want: NameEmptied},
 		"a topic without consumers":    {run: consumed(acked), change: func(s *ledger.Scenario) { s.Parent = append(s.Parent, ledger.Stored{Topic: "bills", ID: "b"}) }},
 		"leases that nobody can read":  {run: consumed(), change: func(s *ledger.Scenario) { s.Problems = map[string]string{ledger.LeasesName: "absent"} }, want: "inconclusive " + NameEmptied},
 		"a queue that nobody finished": {run: consumed(), change: func(s *ledger.Scenario) { s.Facts.Consumed[0].Over = false }, want: "inconclusive " + NameEmptied},

@@ -1,19 +1,25 @@
 package invariant
 
-import "narad.example/harness/ledger"
+import (
+	"slices"
+	"strings"
+
+	"narad.example/harness/ledger"
+)
 
 // NamePlaced looks at where records lie in the source's topics, local children among them. A refused record lies nowhere, and no record in a topic
-// that it was not meant for. Where nothing happened to the source, each record lies there once and each key in one partition.
+// that it was not meant for. Where nothing happened to the source, each record lies there once and each key in one partition. Keys
+// also stay together while nodes are away for a short time.
 const NamePlaced = "stored as answered"
 
 var placed = judge{
 	name:    NamePlaced,
 	promise: "a refused record is not stored; without trouble an accepted one is stored once, with the others of its key",
-	fails:   "a record was stored although it was refused or for another topic, or without any fault twice or apart from its key",
+	fails:   "a record was stored although it was refused or for another topic, twice without any fault, or apart from its key although no node was away for long",
 	needs:   []string{ledger.FactsName, ledger.FaultsName, ledger.OperationsName, ledger.ParentName},
 	judge: func(s *ledger.Scenario, f *finding) {
 		records, seen, exact := numbersOf(s), tables[bool]{}, s.Facts.Virtual && steady(s)
-		homes, parents := map[[2]string]int{}, map[string]string{}
+		homes, parents, together := map[[2]string]int{}, map[string]string{}, exact || brieflyAway(s)
 		for _, c := range s.Facts.Children {
 			parents[c.Topic] = c.Parent
 		}
@@ -26,10 +32,9 @@ var placed = judge{
 				f.breaks(r.ID, "%s was refused with %d and is in %s", r.ID, o.Status, r.Topic)
 			case o.Topic != r.Topic && o.Topic != parents[r.Topic]:
 				f.breaks(r.ID, "%s was produced to %s and is in %s", r.ID, o.Topic, r.Topic)
-			case !exact:
-			case *again:
+			case exact && *again:
 				f.breaks(r.ID, "%s is twice in %s", r.ID, r.Topic)
-			case r.Key == "" || o.Partition != nil:
+			case !together || r.Key == "" || o.Partition != nil:
 			case !known:
 				homes[key] = r.Partition
 			case home != r.Partition:
@@ -39,4 +44,28 @@ var placed = judge{
 		}
 		f.looked = many(len(s.Parent), "record")
 	},
+}
+
+// Records with a key wait for an absent owner as long as time and memory allow.
+const (
+	keysWait   = 30_000   // in ms
+	heardAgain = 15_000   // ms that the others may add to an absence: the gaps between heartbeats, an election, a new connection
+	fitsMemory = 16 << 20 // bytes of payloads, half of what may wait on a node
+)
+
+// brieflyAway tells whether all that happened to the source is that nodes were down or frozen, for so short a time that keys had to wait for them.
+func brieflyAway(s *ledger.Scenario) bool {
+	var away []period
+	for f := range where(s.Faults, func(f *ledger.Fault) bool { return strings.HasPrefix(f.On, "source") && f.On != "source>target" }) {
+		if !slices.Contains([]string{"kill", "restart", "pause"}, f.Kind) {
+			return false
+		}
+		away = append(away, period{f.Start, endOf(f) + heardAgain})
+	}
+	bytes := 0
+	for o := range produced(s) {
+		bytes += o.Bytes
+	}
+	long := func(p period) bool { return p.to-p.from >= keysWait }
+	return s.Facts.Virtual && s.Facts.MovesFrom == nil && bytes < fitsMemory && !slices.ContainsFunc(union(away), long)
 }

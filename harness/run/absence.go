@@ -43,6 +43,8 @@ type probe struct {
 	what string
 	want string                           // after the change
 	ask  func(ctx context.Context) string // "" is no answer
+
+	stays bool // nothing changes the answer, and catching up must not either
 }
 
 // absent prepares what a member is to miss.
@@ -67,7 +69,7 @@ func (p *admin) absent(ctx context.Context, f *scenarios.Fault, member string) (
 		}
 	}
 	for _, q := range a.probes {
-		if got := q.ask(ctx); got == "" || got == q.want {
+		if got := q.ask(ctx); got == "" || got == q.want && !q.stays {
 			return nil, fmt.Errorf("%s: %s answers %q before the change", q.what, member, got)
 		}
 	}

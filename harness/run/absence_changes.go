@@ -12,7 +12,8 @@ import (
 	"narad.example/narad/wire"
 )
 
-// planTopics has a topic deleted, one created, and one replaced by another of its name that takes objects alone.
+// planTopics has a topic deleted, one created, and one replaced by another of its name that takes objects alone. A child keeps the schema
+// of its parent all the while.
 func (a *absence) planTopics() {
 	deleted, created, replaced := a.prefix+"deleted", a.prefix+"created", a.prefix+"replaced"
 	a.prepares = append(a.prepares, createTopic(deleted, nil), createTopic(replaced, json.RawMessage(`{"type": "number"}`)))
@@ -22,6 +23,14 @@ func (a *absence) planTopics() {
 	a.produces("a record for a deleted topic", root, deleted, http.StatusNotFound)
 	a.produces("a record for a new topic", root, created, http.StatusAccepted)
 	a.produces("a record by the schema of a replaced topic", root, replaced, http.StatusBadRequest)
+
+	child := wire.CreateTopic{Name: a.prefix + "child", Partitions: 3, Parent: a.prefix + "parent"}
+	a.prepares = append(a.prepares, createTopic(child.Parent, json.RawMessage(`{"type": "object"}`)), request{
+		action: "topic.create", target: child.Name,
+		do: func(ctx context.Context, c *client.Client) error { return errOf(c.CreateTopic(ctx, child)) },
+	})
+	a.produces("a record against the schema that a child inherits", root, child.Name, http.StatusBadRequest)
+	a.probes[len(a.probes)-1].stays = true
 }
 
 // planUsers has a user deleted, one lose its grant, and one get another password.

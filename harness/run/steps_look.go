@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"slices"
 	"strconv"
@@ -102,6 +103,7 @@ func (s *step) shownNow(ctx context.Context) []ledger.Look {
 		got = entryWords(entry, time.Now())
 	}
 	s.placement(ctx, got)
+	s.certificate(ctx, got)
 	var samples []ledger.Sample
 	for _, one := range s.sampler.lookAtNodes(ctx) {
 		if strings.HasPrefix(one.Node, "source-") && !one.Silent {
@@ -114,6 +116,29 @@ func (s *step) shownNow(ctx context.Context) []ledger.Look {
 		}
 	}
 	return s.answered(s.link.Child, got)
+}
+
+// certificate adds to a look how many days the target's certificate has left, by the node that shows the fewest.
+func (s *step) certificate(ctx context.Context, got map[string]string) {
+	if s.Shows["certificate_days"] == "" {
+		return
+	}
+	remote, err := s.source.Client().Remotes().Get(ctx, s.link.Remote, true)
+	if err != nil {
+		return
+	}
+	var days []float64
+	for _, n := range remote.Nodes {
+		if n.ServerCertNotAfter == nil {
+			continue
+		}
+		if end, err := time.Parse(time.RFC3339, *n.ServerCertNotAfter); err == nil {
+			days = append(days, math.Round(time.Until(end).Hours()/24))
+		}
+	}
+	if len(days) > 0 {
+		got["certificate_days"] = number(slices.Min(days))
+	}
 }
 
 // sumOf sums a metric over nodes and series. A metric without a series is 0.

@@ -243,10 +243,11 @@ type keyring struct {
 	secrets config.Secrets
 }
 
+// nextSecrets reads them from an environment, as a real node does.
 func (k *keyring) nextSecrets() config.Secrets {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.secrets
+	return config.SecretsFrom(cluster.Environ(k.secrets.AdminPassword, k.secrets.ClusterSecret, k.secrets.PreviousSecret))
 }
 
 // ClusterSecret is that of the next start (cluster.Keyed).
