@@ -30,7 +30,7 @@ type parentChecks struct {
 func newCheckGate() *checkGate { return &checkGate{parents: map[string]*parentChecks{}} }
 
 // check returns the answer of a check that began after this call, its own or one that it shares. When none runs and the last
-// one began a moment ago it refuses with Throttled; force counts at once, held back only by the rate of writes.
+// one began a moment ago it refuses with Throttled; force, which is never refused, waits for the next one.
 func (g *checkGate) check(ctx context.Context, parent string, force bool, read func() unshippedReport) (unshippedReport, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -47,12 +47,12 @@ func (g *checkGate) check(ctx context.Context, parent string, force bool, read f
 			if err := g.pause(ctx, p.running, -1); err != nil {
 				return unshippedReport{}, err
 			}
-		case wait <= 0 || p.begun == 0 || force:
+		case wait <= 0 || p.begun == 0:
 			g.run(p, read)
 			return p.last, nil
-		case !waited:
+		case !waited && !force:
 			return unshippedReport{}, wire.Refuse(wire.Throttled, "the parent was checked a moment ago; try again").After(wait)
-		default: // it came while an older check ran, and waits for the next one
+		default: // forced, or it came while an older check ran
 			if err := g.pause(ctx, nil, wait); err != nil {
 				return unshippedReport{}, err
 			}

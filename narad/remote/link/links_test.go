@@ -294,6 +294,7 @@ func TestUnshippedRecordsHoldADelete(t *testing.T) {
 
 			p = r.refusal(r.Detach(t.Context(), root, "orders", "c", false), wire.Throttled)
 			require.Positive(t, p.RetryAfter)
+			r.checksAreDue()
 			require.NoError(t, r.DeleteTopic(t.Context(), root, "orders", true))
 			_, ok := r.raft.Topic("c")
 			require.False(t, ok)
@@ -366,10 +367,11 @@ func TestWhoSharesACheck(t *testing.T) {
 		require.Equal(t, result{2, 15 * time.Second}, <-second)
 		require.Equal(t, result{2, 15 * time.Second}, <-third)
 		rep, err := g.check(t.Context(), "p", true, read)
-		require.NoError(t, err, "force is never throttled")
+		require.NoError(t, err, "force is never refused")
+		require.Equal(t, 25*time.Second, time.Since(start), "nor does it make checks more frequent")
 		require.EqualValues(t, 3, rep.backlog.Nodes["n"])
 		time.Sleep(checkEvery)
-		require.Equal(t, result{4, 35 * time.Second}, <-ask())
+		require.Equal(t, result{4, 40 * time.Second}, <-ask())
 		require.Equal(t, 4, begun)
 		time.Sleep(checkEvery + time.Second)
 		g.enter("q").waiting--

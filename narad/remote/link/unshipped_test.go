@@ -57,6 +57,7 @@ func TestAForcedDeleteCountsAfresh(t *testing.T) {
 			r.owners.lag.Messages = 1
 			r.refused(r.Detach(t.Context(), root, "orders", "c", false), wire.Conflict)
 			r.owners.lag, r.owners.backlog = LagReport{Messages: 61, Complete: tc.owners}, tc.backlog
+			r.checksAreDue()
 			require.NoError(t, r.Detach(t.Context(), root, "orders", "c", true))
 			require.True(t, r.seat.writeTrace(t.Context(), &r.raft.Trail()[2])) // as the next leader would
 			_, lines := r.lines()
@@ -65,5 +66,12 @@ func TestAForcedDeleteCountsAfresh(t *testing.T) {
 				require.Equal(t, tc.incomplete, line["abandoned_incomplete"])
 			}
 		})
+	}
+}
+
+// checksAreDue spares a test on real sockets the wait between two checks.
+func (r *rig) checksAreDue() {
+	for _, p := range r.seat.gate.parents {
+		p.started = p.started.Add(-checkEvery)
 	}
 }
