@@ -87,6 +87,7 @@ func told(r Result) string {
 	return out
 }
 
+//nolint:dupword // records that stand twice
 func TestWhatIsFound(t *testing.T) {
 	for name, c := range map[string]struct {
 		parent, child, want string

@@ -104,8 +104,8 @@ groups:
         expr: narad_ingress_wal_failed == 1
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} accepts no records"
-          description: "Check its disk, then restart it."
+          summary: "The ingress log of {{ $labels.instance }} has failed"
+          description: "It hands produces to another member, and refuses them if there is none. Check its disk, then restart it."
       - alert: NaradIngressBacklog
         expr: narad_ingress_dispatch_backlog_records > 100000
         for: 5m

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"narad.example/narad/memlog"
 )
 
 // The first ID stays, a folder tells it before anything is applied and without being written to, and a snapshot carries it; an older release
@@ -22,7 +24,7 @@ import (
 // covers: cluster-heals, no-change-older-nodes-miss
 func TestAFolderKnowsItsCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		dir, log := t.TempDir(), &lines{}
+		dir, log := t.TempDir(), &memlog.Log{}
 		f, err := Look(filepath.Join(dir, "none"))
 		require.NoError(t, err)
 		require.Equal(t, Folder{Fresh: true}, f)
@@ -70,7 +72,7 @@ func TestAFolderKnowsItsCluster(t *testing.T) {
 // covers: cluster-heals
 func TestWhoMayOpenARaftConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := alone(t, t.TempDir(), &lines{})
+		s := alone(t, t.TempDir(), &memlog.Log{})
 		defer func() { require.NoError(t, s.Close()) }()
 		for _, c := range []struct {
 			mine string

@@ -2,7 +2,6 @@ package meta
 
 import (
 	"errors"
-	"log/slog"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"narad.example/narad/memlog"
 	"narad.example/narad/wire"
 )
 
@@ -24,11 +24,11 @@ func TestADiskThatTakesNoLog(t *testing.T) {
 	for name, small := range map[string]bool{"full": true, "broken": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				dir, log := t.TempDir(), &lines{}
+				dir, log := t.TempDir(), &memlog.Log{}
 				var bad atomic.Bool
 				open := func() *Store {
 					s, err := Open(Options{
-						NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, Logger: slog.New(slog.NewTextHandler(log, nil)),
+						NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, Logger: log.Logger(),
 						DiskFails: func(entries bool) error {
 							if bad.Load() && (entries || !small) {
 								return errFull

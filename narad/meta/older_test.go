@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"narad.example/narad/memlog"
 	"narad.example/narad/wire"
 )
 
@@ -19,10 +20,10 @@ import (
 // covers: no-change-older-nodes-miss
 func TestAnOlderReleaseStopsAtAnEntryOfRemotes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		dir, log := t.TempDir(), &lines{}
+		dir, log := t.TempDir(), &memlog.Log{}
 		open := func(newest EntryType) *Store {
 			s, err := Open(Options{
-				NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, Newest: newest, Logger: slog.New(slog.NewTextHandler(log, nil)),
+				NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, Newest: newest, Logger: log.Logger(),
 			})
 			require.NoError(t, err)
 			return s

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"narad.example/narad/memlog"
 )
 
 // A damaged or missing snapshot with a log that does not go on from the one before it is an error that says so, no panic; with the snapshot as it was the
@@ -18,10 +20,10 @@ import (
 // covers: metadata-agrees
 func TestADamagedSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		dir, log := t.TempDir(), &lines{}
+		dir, log := t.TempDir(), &memlog.Log{}
 		open := func() (*Store, error) {
 			return Open(Options{
-				NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, TrailingLogs: 1, Logger: slog.New(slog.NewTextHandler(log, nil)),
+				NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, TrailingLogs: 1, Logger: log.Logger(),
 			})
 		}
 		s, err := open()

@@ -7,6 +7,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
+
+	"narad.example/narad/memlog"
 )
 
 // What goes to a node whose heartbeats fail waits for one that does not, for as long as this node leads in that term and has the other one; an
@@ -15,7 +17,7 @@ import (
 // covers: cluster-heals
 func TestWhoWaitsForANodeThatIsAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := alone(t, t.TempDir(), &lines{})
+		s := alone(t, t.TempDir(), &memlog.Log{})
 		defer func() { require.NoError(t, s.Close()) }()
 		_, err := s.Propose(t.Context(), member("one"))
 		require.NoError(t, err)

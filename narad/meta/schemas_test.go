@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"narad.example/narad/memlog"
 	"narad.example/narad/wire"
 )
 
@@ -145,7 +146,7 @@ func TestChildrenHaveTheirParentsSchemas(t *testing.T) {
 // covers: schemas-hold, no-change-older-nodes-miss
 func TestSchemasWaitForEveryMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := alone(t, t.TempDir(), &lines{})
+		s := alone(t, t.TempDir(), &memlog.Log{})
 		defer func() { require.NoError(t, s.Close()) }()
 		old := member("one")
 		old.Member.Applies = TypeNameCluster

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"narad.example/narad/memlog"
 	"narad.example/narad/wire"
 )
 
@@ -18,7 +19,7 @@ import (
 // covers: cluster-heals
 func TestChangesOfTheConfigurationComeOneByOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := alone(t, t.TempDir(), &lines{})
+		s := alone(t, t.TempDir(), &memlog.Log{})
 		defer func() { require.NoError(t, s.Close()) }()
 		_, err := s.Propose(t.Context(), member("one"))
 		require.NoError(t, err)

@@ -1,11 +1,9 @@
 package meta
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,31 +11,14 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 
+	"narad.example/narad/memlog"
 	"narad.example/narad/wire"
 )
 
-// lines collects a log.
-type lines struct {
-	mu  sync.Mutex // guards buf
-	buf bytes.Buffer
-}
-
-func (l *lines) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.buf.Write(p)
-}
-
-func (l *lines) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.buf.String()
-}
-
-func alone(t *testing.T, dir string, log *lines) *Store {
+func alone(t *testing.T, dir string, log *memlog.Log) *Store {
 	t.Helper()
 	s, err := Open(Options{
-		NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, Logger: slog.New(slog.NewTextHandler(log, nil)),
+		NodeID: "one", Dir: dir, Bootstrap: []Server{{ID: "one", Addr: "one:1"}}, Logger: log.Logger(),
 	})
 	require.NoError(t, err)
 	return s
@@ -57,7 +38,7 @@ func on(node, name string) Topic {
 // covers: metadata-agrees
 func TestOneNodeLeadsAtOnceAndKeepsItsState(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		dir, log := t.TempDir(), &lines{}
+		dir, log := t.TempDir(), &memlog.Log{}
 		s := alone(t, dir, log)
 		defer func() { require.NoError(t, s.Close()) }()
 		start := time.Now()
@@ -97,7 +78,7 @@ func TestOneNodeLeadsAtOnceAndKeepsItsState(t *testing.T) {
 // covers: metadata-agrees
 func TestCaughtUpReadsAnEntryOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := alone(t, t.TempDir(), &lines{})
+		s := alone(t, t.TempDir(), &memlog.Log{})
 		defer func() { require.NoError(t, s.Close()) }()
 		reads := 0
 		s.readLog = func(index uint64, l *raft.Log) error { reads++; return s.bolt.GetLog(index, l) }
@@ -150,7 +131,7 @@ func TestWithoutALeader(t *testing.T) {
 // covers: no-change-older-nodes-miss
 func TestReleaseGate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := alone(t, t.TempDir(), &lines{})
+		s := alone(t, t.TempDir(), &memlog.Log{})
 		defer func() { require.NoError(t, s.Close()) }()
 		closed := func(member string) {
 			_, err := s.Propose(t.Context(), remote("r"))
@@ -189,7 +170,7 @@ func TestAnUnknownEntryStopsTheReplica(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				log := &lines{}
+				log := &memlog.Log{}
 				s := alone(t, t.TempDir(), log)
 				defer func() { require.NoError(t, s.Close()) }()
 				_, err := s.Propose(t.Context(), member("one"))
@@ -238,7 +219,7 @@ func TestTheTextOfAnUnknownOutcome(t *testing.T) {
 
 func TestCaughtUpLooksAtTheCommittedEntries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := alone(t, t.TempDir(), &lines{})
+		s := alone(t, t.TempDir(), &memlog.Log{})
 		defer func() { require.NoError(t, s.Close()) }()
 		index, err := s.Propose(t.Context(), member("one"))
 		require.NoError(t, err)

@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"narad.example/narad/memlog"
 	"narad.example/narad/meta"
 	"narad.example/narad/partition"
 	"narad.example/narad/vfs"
@@ -55,8 +56,9 @@ type unit struct {
 	cancel context.CancelFunc
 	done   chan struct{}
 
+	log memlog.Log
+
 	mu   sync.Mutex // guards what follows
-	log  []byte
 	held map[string]int
 	step Step          // the one to stop at, once
 	met  chan struct{} // closed there
@@ -183,7 +185,7 @@ func (u *unit) start() {
 	u.store = partition.NewStore(partition.StoreOptions{FS: u.disk, Dir: "/topics"})
 	u.moves = New(Options{
 		NodeID: u.id, State: u.r.state, Leader: u.r, Store: u.store, FS: u.disk, Cursors: cursors{u}, Consumers: consumers{u},
-		Caller: u.r, Logger: slog.New(slog.NewTextHandler(u, nil)), At: u.at, DataDir: "/topics",
+		Caller: u.r, Logger: u.log.Logger(), At: u.at, DataDir: "/topics",
 	})
 	u.moves.Begin()
 	m, done := u.moves, u.done
@@ -193,20 +195,8 @@ func (u *unit) start() {
 	}()
 }
 
-// Write takes what the node logs.
-func (u *unit) Write(p []byte) (int, error) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.log = append(u.log, p...)
-	return len(p), nil
-}
-
 // logged counts the lines with these words.
-func (u *unit) logged(words string) int {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return bytes.Count(u.log, []byte(words))
-}
+func (u *unit) logged(words string) int { return strings.Count(u.log.String(), words) }
 
 // kill ends the node, as a kill of its process: what it knew is gone.
 func (u *unit) kill() {

@@ -136,7 +136,7 @@ func TestWhatRequestsCostTheLeader(t *testing.T) {
 		before := m.value(asked)
 		require.Equal(t, 202, m.answers(`POST topics/a/produce 1`))
 		require.Equal(t, 200, m.answers(`GET topics/a/consume?wait=1s`))
-		require.Equal(t, before, m.value(asked))
+		require.Zero(t, m.value(asked)-before)
 
 		lead.full.Store(true)
 		began := time.Now()

@@ -47,7 +47,7 @@ func TestALeaderWithAFullDisk(t *testing.T) {
 //
 // covers: cluster-heals, metadata-agrees
 func TestAFollowerWithAFullDiskCatchesUp(t *testing.T) {
-	inBubble(t, func(t *testing.T, b *bubble) {
+	inBubble(t, func(_ *testing.T, b *bubble) {
 		all := b.three()
 		lead := b.leads(all)
 		full := other(all, lead)

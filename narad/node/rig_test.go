@@ -1,7 +1,6 @@
 package node_test
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -29,6 +28,7 @@ import (
 	"narad.example/harness/cluster/sim"
 	"narad.example/narad/client"
 	"narad.example/narad/config"
+	"narad.example/narad/memlog"
 	"narad.example/narad/move"
 	"narad.example/narad/node"
 	"narad.example/narad/vfs"
@@ -96,6 +96,7 @@ func newBubble(t *testing.T) *bubble {
 	from := b.net.Host("client")
 	b.http = &http.Client{Transport: &http.Transport{
 		MaxIdleConnsPerHost: 64,
+		IdleConnTimeout:     47 * time.Second, // before the node closes it, which a request in the same instant would meet
 		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			return from.Dial(ctx, network, addr, nil)
 		},
@@ -199,12 +200,12 @@ func (m *machine) stop() {
 // kill is a SIGKILL, with power the plug is pulled: what was never synced is gone.
 func (m *machine) kill(power bool) {
 	m.disk.Freeze()
-	m.log.mute(true)
+	m.log.muted.Store(true)
 	m.host.Cut()
 	m.b.lines.letGo() // what was held can reach nobody any more
 	m.node.Kill()
 	m.node = nil
-	m.log.mute(false)
+	m.log.muted.Store(false)
 	if power {
 		m.disk.DropUnsynced()
 	}
@@ -371,36 +372,19 @@ func (m *machine) get(path string, admin bool) (status int, body string) {
 
 // lines is a node's log.
 type lines struct {
-	full atomic.Bool // every line is refused
-
-	mu    sync.Mutex // guards what follows
-	all   bytes.Buffer
-	muted bool
-}
-
-// mute drops what a killed node says: a dead process says nothing.
-func (l *lines) mute(on bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.muted = on
+	memlog.Log
+	full  atomic.Bool // every line is refused
+	muted atomic.Bool // a killed process says nothing
 }
 
 func (l *lines) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	if l.full.Load() {
 		return 0, errors.New("no space left")
 	}
-	if l.muted {
+	if l.muted.Load() {
 		return len(p), nil
 	}
-	return l.all.Write(p)
-}
-
-func (l *lines) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.all.String()
+	return l.Log.Write(p)
 }
 
 // with lists the records that have this message.

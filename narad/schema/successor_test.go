@@ -86,7 +86,7 @@ func drawn(choices []int, at int) any {
 		return at%3 > 0
 	}
 	out := map[string]any{}
-	keywords := strings.Fields(`type type enum minimum exclusiveMaximum maxLength minItems maxContains minContains required anyOf oneOf allOf prefixItems
+	keywords := strings.Fields(`type enum type minimum exclusiveMaximum maxLength minItems maxContains minContains required anyOf oneOf allOf prefixItems
 		patternProperties dependentSchemas not if then else items contains additionalProperties unevaluatedProperties unevaluatedItems propertyNames`)
 	for _, choice := range choices[2*at : 2*at+2] {
 		switch keyword, n := keywords[choice%len(keywords)], choice/len(keywords); keyword {

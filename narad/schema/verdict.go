@@ -38,7 +38,7 @@ func (f *form) check(version int, payload []byte) error {
 	case f.spent:
 		return reject(reasonInvalid, "the payload takes more work to check than its size allows (schema version %d); simplify the schema", version)
 	case fits:
-		return nil
+		return nil //nolint:nilerr // the verdict is the negated schema, which refuses what fits
 	}
 	return f.place(version, v)
 }

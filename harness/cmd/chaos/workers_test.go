@@ -59,7 +59,7 @@ func scripted(kind string) {
 		_ = orphan.Start()
 	case "hangs", "lingers":
 		if exec.Command("sh", "-c", "trap '' QUIT; exec sleep 3600").Start() == nil { // without a context: it must outlive every one of this process
-			select {}
+			time.Sleep(time.Hour) // without cgo the runtime would end an empty select as a deadlock
 		}
 	}
 }
