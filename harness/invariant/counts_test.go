@@ -167,6 +167,7 @@ func TestFlowing(t *testing.T) {
 	expectEach(t, flowing, func() *ledger.Scenario { return consumed() },
 		given{ledger.Pass, "2 leases", then(nothing(4000))},
 		given{ledger.Fail, "free from 5.1s", then(nothing(7000))},
+		given{ledger.Fail, "free from 5.1s", then(nothing(8995))}, // and the next consume got it at once
 		given{ledger.Pass, "", underFault(then(nothing(7000)))},
 		given{ledger.Pass, "", then(settled(3000, ledger.Extended, http.StatusNoContent), nothing(7000))},
 		given{ledger.Fail, "free from 505ms", then(settled(500, ledger.Returned, http.StatusNoContent), nothing(4000))},
