@@ -124,14 +124,3 @@ func reset(r *http.Request) {
 	_ = c.Close()
 	panic(http.ErrAbortHandler)
 }
-
-// wait sleeps for d, or less when ctx ends.
-func wait(ctx context.Context, d time.Duration) {
-	if d <= 0 {
-		return
-	}
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -111,7 +112,7 @@ func (f *Target) answer(w http.ResponseWriter, r *http.Request) {
 	}
 	v.line.Step = st.Name
 	if st.entry.build == nil {
-		wait(v.r.Context(), time.Duration(st.Answer.DelayMS)*time.Millisecond)
+		sleep.For(v.r.Context(), time.Duration(st.Answer.DelayMS)*time.Millisecond)
 		v.fromStore(w)
 		return
 	}
@@ -144,7 +145,7 @@ func (v *visit) script(w http.ResponseWriter, st *running, place int) {
 		outcome = ledger.WireAnswered
 	}
 	if a.how != silence {
-		wait(v.r.Context(), delay)
+		sleep.For(v.r.Context(), delay)
 	}
 	if st.entry.stores && v.serve().status == http.StatusAccepted {
 		outcome = ledger.WireAccepted
@@ -165,7 +166,7 @@ func (v *visit) hang(d time.Duration, outcome string) {
 	if d == 0 {
 		<-ctx.Done()
 	}
-	wait(ctx, d)
+	sleep.For(ctx, d)
 	stop()
 	cancel()
 	v.f.rec.sent(seq, false)

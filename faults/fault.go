@@ -10,6 +10,7 @@ import (
 
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 )
 
 // Evidence is what a fault measured, for the ledger: plain values that JSON can hold.
@@ -44,7 +45,7 @@ func Do(ctx context.Context, rig cluster.Rig, f Fault, hold time.Duration, epoch
 	line.Landed = landed
 	maps.Copy(line.Evidence, e)
 	if err == nil {
-		sleep(ctx, hold)
+		sleep.For(ctx, hold)
 	}
 	healing, cancel := context.WithTimeout(context.WithoutCancel(ctx), healLimit)
 	defer cancel()
@@ -105,15 +106,6 @@ func on(f Fault) string {
 const theLink = cluster.Source + ">" + cluster.Target
 
 func since(epoch time.Time) int64 { return time.Since(epoch).Milliseconds() }
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
-}
 
 func ms(d time.Duration) int64 { return d.Milliseconds() }
 

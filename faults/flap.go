@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"sync"
 	"time"
+
+	"narad.example/narad/sleep"
 )
 
 // Flap switches a whole fault on and off in turn. Each time is rolled between half and one and a half of what is named.
@@ -47,13 +49,13 @@ func (f *Flap) start(ctx context.Context, rnd *rand.Rand, apply func(context.Con
 				g.err = errors.Join(g.err, err)
 				return
 			}
-			sleep(ctx, time.Until(upTo))
+			sleep.For(ctx, time.Until(upTo))
 			// The undo is not cut short by stop: half of it would be neither on nor off.
 			if err = undo(context.WithoutCancel(ctx)); err != nil {
 				g.err = errors.Join(g.err, err)
 				return
 			}
-			sleep(ctx, off)
+			sleep.For(ctx, off)
 		}
 	})
 	return g

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"narad.example/harness/cluster"
+	"narad.example/narad/sleep"
 )
 
 var muteRow = Row{
@@ -75,7 +76,7 @@ func (m *Mute) probe(ctx context.Context, rig cluster.Rig) error {
 			if err != nil {
 				return err
 			}
-			sleep(ctx, within/10) // until it is taken
+			sleep.For(ctx, within/10) // until it is taken
 			_ = c.Close()
 		}
 		return nil

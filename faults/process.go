@@ -9,6 +9,7 @@ import (
 
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 )
 
 // Kinds of a fault on a node.
@@ -179,7 +180,7 @@ func silence(ctx context.Context, n cluster.Node) error {
 		if err != nil && (soon.Err() == nil || time.Since(asked) >= within/2) {
 			return err
 		}
-		sleep(soon, askEvery)
+		sleep.For(soon, askEvery)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"narad.example/harness/cluster"
+	"narad.example/narad/sleep"
 )
 
 // toxics are the rows of toxiproxy's toxics. Between nodes some of them are there too, as what one node says to another goes slower.
@@ -122,9 +123,7 @@ func (p plan) probe(ctx context.Context, link cluster.Link) (rtt time.Duration, 
 		if err == nil || late || p.breaks || p.again <= try {
 			return rtt, late, err
 		}
-		select {
-		case <-time.After(probeWait):
-		case <-ctx.Done():
+		if !sleep.For(ctx, probeWait) {
 			return rtt, late, err
 		}
 	}

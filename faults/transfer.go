@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"narad.example/harness/cluster"
+	"narad.example/narad/sleep"
 )
 
 var transferRow = Row{Kind: Transferred, Does: "a leader hands its lead over", Hits: true, new: func(s Spec) Fault {
@@ -105,9 +106,7 @@ func (f *Transfer) next(ctx context.Context, rig cluster.Rig, side string) strin
 		if len(lead) == 1 && lead[0] != f.Node {
 			return lead[0]
 		}
-		select {
-		case <-time.After(20 * time.Millisecond):
-		case <-ctx.Done():
+		if !sleep.For(ctx, 20*time.Millisecond) {
 			return ""
 		}
 	}

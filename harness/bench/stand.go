@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"narad.example/narad/sleep"
 )
 
 // stand is one run at its site.
@@ -45,12 +47,6 @@ func poll(ctx context.Context, limit, every time.Duration, what string, ask func
 }
 
 func pause(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
+	sleep.For(ctx, d)
+	return context.Cause(ctx)
 }

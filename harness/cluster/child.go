@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"narad.example/harness/spawn"
+	"narad.example/narad/sleep"
 )
 
 // child is the Machine of a node that is a process on loopback: a program with its log, which may end and start again. Its address never changes.
@@ -145,9 +146,7 @@ func (c *child) settle(ctx context.Context, s os.Signal, stopped bool) error {
 		if len(fields) == 0 || (fields[0] == "T") == stopped {
 			return nil
 		}
-		select {
-		case <-time.After(time.Millisecond):
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Millisecond) {
 			return fmt.Errorf("%s does not obey: %w", c.name, ctx.Err())
 		}
 	}
@@ -205,10 +204,7 @@ func (c *child) StartSlowly(ctx context.Context, still time.Duration) error {
 	if err := c.Pause(ctx); err != nil {
 		return err
 	}
-	select {
-	case <-time.After(still):
-	case <-ctx.Done():
-	}
+	sleep.For(ctx, still)
 	if err := c.Resume(context.WithoutCancel(ctx)); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 )
 
 // Machine runs one node: a process, a container, or a part of this process in virtual time.
@@ -140,9 +141,6 @@ func IsOlder(ctx context.Context, n Node) (bool, error) {
 		case ctx.Err() != nil:
 			return false, fmt.Errorf("%s does not say of which release it is: %w", n.Name(), err)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(50 * time.Millisecond):
-		}
+		sleep.For(ctx, 50*time.Millisecond)
 	}
 }

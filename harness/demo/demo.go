@@ -20,6 +20,7 @@ import (
 
 	"narad.example/fakes"
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -156,10 +157,8 @@ func through(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 200*time.Millisecond) {
 			return fmt.Errorf("toxiproxy does not answer: %w", err)
-		case <-time.After(200 * time.Millisecond):
 		}
 	}
 }
@@ -181,10 +180,8 @@ func ship(ctx context.Context, source *client.Client, out io.Writer) error {
 		if len(list.Children) == 1 && list.Children[0].LagComplete && list.Children[0].LagMessages == 0 {
 			break
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 200*time.Millisecond) {
 			return fmt.Errorf("the records did not reach the target: %w", ctx.Err())
-		case <-time.After(200 * time.Millisecond):
 		}
 	}
 	_, err := fmt.Fprintf(out, "The link %s/orders-to-b runs: 1,000 records went from %s through toxiproxy to %s.\n"+
@@ -208,10 +205,8 @@ func ready(ctx context.Context, c *client.Client) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 200*time.Millisecond) {
 			return err
-		case <-time.After(200 * time.Millisecond):
 		}
 	}
 }

@@ -20,7 +20,7 @@ const module = "narad.example/"
 // arrows is the table of the architecture: what each package may import of this module. "*" is everything below the
 // package's own top. A package that is not listed may not exist.
 var arrows = map[string][]string{
-	// Leaves of narad: anyone inside may import wire and metrics, they import nothing.
+	// Leaves of narad: anyone may import sleep, anyone inside wire and metrics; they import nothing.
 	"narad/wire":     {},
 	"narad/metrics":  {},
 	"narad/textfile": {},
@@ -28,6 +28,7 @@ var arrows = map[string][]string{
 	"narad/vfs":      {},
 	"narad/audit":    {},
 	"narad/schema":   {},
+	"narad/sleep":    {},
 	"narad/release":  {},
 
 	// For tests.
@@ -98,7 +99,7 @@ func TestArrows(t *testing.T) {
 			t.Errorf("package %s stands in no row of the architecture's table", pkg)
 		}
 		for _, imp := range imports {
-			if strings.HasPrefix(pkg, "narad/") && slices.Contains(everywhere, imp) {
+			if imp == "narad/sleep" || strings.HasPrefix(pkg, "narad/") && slices.Contains(everywhere, imp) {
 				continue
 			}
 			if !matches(allowed, imp) {

@@ -17,6 +17,7 @@ import (
 	"narad.example/harness/ledger"
 	"narad.example/harness/workload"
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 )
 
 // ofChild is how an audit line names a child.
@@ -192,7 +193,7 @@ func (p *admin) insist(ctx context.Context, n cluster.Node, r request) error {
 		case http.StatusPreconditionFailed, http.StatusTooManyRequests:
 			again = true
 		}
-		if !again || !sleep(ctx, max(a.RetryAfter, 500*time.Millisecond)) {
+		if !again || !sleep.For(ctx, max(a.RetryAfter, 500*time.Millisecond)) {
 			return fmt.Errorf("%s of %s: %s, wanted %d", r.action, r.target, a, r.ok())
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 	"narad.example/scenarios"
 )
 
@@ -67,11 +68,11 @@ func (c *churn) live(ctx context.Context, l *life) bool {
 	}
 	if c.Roam { // a pause would let every node catch up, so all of them come at the end
 		end := time.Now().Add(pause * time.Duration(len(trials)))
-		defer func() { sleep(c.hurry, time.Until(end)) }()
+		defer func() { sleep.For(c.hurry, time.Until(end)) }()
 		pause = 0
 	}
 	for i, p := range trials {
-		sleep(c.hurry, pause)
+		sleep.For(c.hurry, pause)
 		if nodes := c.sources(); c.Roam {
 			l.node = nodes[(l.round+i)%len(nodes)]
 		}
@@ -87,7 +88,7 @@ func (c *churn) live(ctx context.Context, l *life) bool {
 		}
 		c.change(func(f *ledger.Facts) { f.Churn = append(f.Churn, line) })
 		if line.Got != line.Want {
-			sleep(c.hurry, pause*time.Duration(len(trials)-i-1))
+			sleep.For(c.hurry, pause*time.Duration(len(trials)-i-1))
 			return false
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
 	"narad.example/harness/workload"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 	"narad.example/scenarios"
 )
@@ -86,7 +87,7 @@ func (p *timeline) meet(ctx context.Context, e *event) (m *met, ok bool) {
 			close(e.begun)
 			return m, true
 		}
-		if !sleep(ctx, meetEvery) {
+		if !sleep.For(ctx, meetEvery) {
 			return nil, false
 		}
 	}

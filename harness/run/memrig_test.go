@@ -23,6 +23,7 @@ import (
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -76,7 +77,7 @@ func newMemRig(spec cluster.Spec) *memRig {
 	ctx, stop := context.WithCancel(context.Background())
 	r.stop = stop
 	r.pumped.Go(func() {
-		for sleep(ctx, 50*time.Millisecond) {
+		for sleep.For(ctx, 50*time.Millisecond) {
 			r.pump()
 		}
 	})

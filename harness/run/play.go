@@ -13,6 +13,7 @@ import (
 	"narad.example/harness/invariant"
 	"narad.example/harness/ledger"
 	"narad.example/harness/workload"
+	"narad.example/narad/sleep"
 	"narad.example/scenarios"
 )
 
@@ -293,25 +294,10 @@ func judge(s *ledger.Scenario, secrets []string) invariant.Judgement {
 	return invariant.Judge(s, secrets)
 }
 
-// sleep waits for d and tells whether ctx still lives.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return ctx.Err() == nil
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
 // until asks again and again, at least once, and tells whether it got a yes before ctx ended.
 func until(ctx context.Context, every time.Duration, yes func() bool) bool {
 	for !yes() {
-		if !sleep(ctx, every) {
+		if !sleep.For(ctx, every) {
 			return false
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 	"narad.example/scenarios"
 )
@@ -98,7 +99,7 @@ func (p *sampler) run(ctx context.Context) {
 		if loaded {
 			every = p.o.sampleLoad(loadLength(p.s))
 		}
-		if !sleep(ctx, every-time.Since(began)) {
+		if !sleep.For(ctx, every-time.Since(began)) {
 			return
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 	"narad.example/scenarios"
 )
 
@@ -145,7 +146,7 @@ func (p *timeline) play(ctx context.Context, wg *sync.WaitGroup, all []*event, s
 // the timeline is so late that it is given up: then what is missing proves nothing.
 func (p *timeline) reach(ctx context.Context, before []*event, e *event) bool {
 	due := p.start.Add(e.at)
-	if !sleep(ctx, time.Until(due.Add(p.behind()))) {
+	if !sleep.For(ctx, time.Until(due.Add(p.behind()))) {
 		return false
 	}
 	if p.o.Virtual {
@@ -232,7 +233,7 @@ func follows(ctx context.Context, b, e *event) (waits, past bool) {
 	}
 	if gap > 0 {
 		if rest := time.Until(b.ended.Add(gap)); rest > 0 {
-			return true, sleep(ctx, rest)
+			return true, sleep.For(ctx, rest)
 		}
 	}
 	return waits, true

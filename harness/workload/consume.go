@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 )
 
 // Fleet is the consumers of a topic.
@@ -134,7 +135,7 @@ func (c *consumer) run(ctx context.Context) (over bool, err error) {
 		} else if stored && time.Since(last) > c.fleet.Lease+time.Second {
 			return true, nil
 		}
-		if err = c.settle(ctx, finishing); err != nil || len(c.held) >= mostHeld && !finishing && sleep(ctx, breath) {
+		if err = c.settle(ctx, finishing); err != nil || len(c.held) >= mostHeld && !finishing && sleep.For(ctx, breath) {
 			continue
 		}
 		var found int
@@ -143,7 +144,7 @@ func (c *consumer) run(ctx context.Context) (over bool, err error) {
 		if found, err = c.take(ctx); found > 0 {
 			last = time.Now()
 		} else if time.Since(asked) < breath { // a node that does not answer
-			sleep(ctx, breath)
+			sleep.For(ctx, breath)
 		}
 	}
 	return false, err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 )
 
 // Load is one stream of produces. Percentages add up to 100 with the rest binary.
@@ -155,24 +156,10 @@ func (r *runner) work(ctx context.Context) {
 		over := func(at time.Time) bool {
 			return r.load.For > 0 && at.Sub(r.start) >= r.load.For && (r.o.Owes == nil || !r.o.Owes(r.load.At+r.load.For))
 		}
-		if over(due) || !sleep(ctx, time.Until(due)) || over(time.Now()) {
+		if over(due) || !sleep.For(ctx, time.Until(due)) || over(time.Now()) {
 			return
 		}
 		r.send(ctx, turn, first)
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return ctx.Err() == nil
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"narad.example/harness/ledger"
+	"narad.example/narad/sleep"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -48,7 +49,7 @@ func (f *node) answer(ctx context.Context, n int) Answer {
 		return Answer{Status: 202}
 	}
 	a, d := f.answers(n)
-	if !sleep(ctx, d) {
+	if !sleep.For(ctx, d) {
 		return Answer{Problem: "timeout"}
 	}
 	return a

@@ -14,6 +14,7 @@ import (
 	"narad.example/narad/meta"
 	"narad.example/narad/peer"
 	"narad.example/narad/queue"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -197,10 +198,7 @@ func (c *Consumer) await(ctx context.Context, owner string, ask consumeAsk) ([]w
 			if _, err := opSettle.ask(limited, c.Nodes, owner, settleAsk{ask.Topic, verbEnd, ask.Wait}, lookWait); err != nil {
 				return
 			}
-			select {
-			case <-limited.Done():
-			case <-time.After(endAgain):
-			}
+			sleep.For(limited, endAgain)
 		}
 	})
 	defer stop()

@@ -10,6 +10,7 @@ import (
 
 	"narad.example/narad/meta"
 	"narad.example/narad/peer"
+	"narad.example/narad/sleep"
 )
 
 // OpHeartbeat tells the leader that the sender lives.
@@ -75,7 +76,7 @@ func (h *Heartbeats) Run(ctx context.Context) error {
 			h.count(taken)
 			counted = time.Now()
 		}
-		pause(ctx, h.next(taken))
+		sleep.For(ctx, h.next(taken))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"narad.example/narad/meta"
 	"narad.example/narad/peer"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -104,7 +105,7 @@ func (j *Joiner) Run(ctx context.Context) error {
 			said = err.Error() // once, not each second
 			j.Logger.Warn("this node waits to be let into the cluster", slog.Any("cause", err))
 		}
-		pause(ctx, joinAgain)
+		sleep.For(ctx, joinAgain)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"narad.example/narad/meta"
+	"narad.example/narad/sleep"
 )
 
 // MemberStore is what the registration needs of the metadata; *meta.Store is one.
@@ -43,15 +44,8 @@ func (r *Registrar) Run(ctx context.Context) error {
 		}
 		if _, err := r.Meta.Propose(ctx, meta.PutMember{Member: want}); err != nil && ctx.Err() == nil {
 			r.Logger.Debug("this node is not registered as a member yet", "cause", err)
-			pause(ctx, registerAgain)
+			sleep.For(ctx, registerAgain)
 		}
 	}
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }

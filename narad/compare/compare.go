@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -65,9 +66,10 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	deadline := time.Now().Add(o.Wait)
 	for pause := 250 * time.Millisecond; err == nil && r.verdict(false) != Equal && time.Now().Before(deadline); pause = min(2*pause, time.Minute) {
 		before := c.child.total.Load()
-		if err = sleep(ctx, min(pause, time.Until(deadline))); err == nil {
-			err = c.child.extend(ctx)
+		if !sleep.For(ctx, min(pause, time.Until(deadline))) {
+			return Result{}, ctx.Err()
 		}
+		err = c.child.extend(ctx)
 		if err == nil && c.child.total.Load() > before {
 			r, err = c.round(ctx)
 		}

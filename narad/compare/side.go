@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -167,8 +168,8 @@ func retry(ctx context.Context, do func(context.Context) error) error {
 		if err == nil || !passing || time.Since(began) > patience {
 			return err
 		}
-		if err = sleep(ctx, pause); err != nil {
-			return err
+		if !sleep.For(ctx, pause) {
+			return ctx.Err()
 		}
 	}
 }
@@ -179,12 +180,4 @@ func statusOf(err error) int {
 		return refusal.Status
 	}
 	return 0
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err()
 }

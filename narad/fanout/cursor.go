@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"narad.example/narad/partition"
+	"narad.example/narad/sleep"
 	"narad.example/narad/slots"
 	"narad.example/narad/wire"
 )
@@ -91,7 +92,7 @@ func (c *cursor) step(ctx, hard context.Context) error {
 		c.dropBehind(ctx)
 	case err != nil:
 		c.fault("the parent's log cannot be read", err)
-		sleep(ctx, faultRetry)
+		sleep.For(ctx, faultRetry)
 	case slab == nil: // the clock was set back, so that it is not due any more
 		c.recovered()
 		c.left(next)
@@ -123,7 +124,7 @@ func (c *cursor) ship(ctx, hard context.Context, slab *Slab) {
 		c.observer.Reread(c.id.parent, c.id.child, c.id.partition)
 		return
 	}
-	sleep(ctx, stopRetry)
+	sleep.For(ctx, stopRetry)
 }
 
 func measure(s *Slab) (records int, bytes int64) {
@@ -174,7 +175,7 @@ func (c *cursor) store(ctx context.Context, first error) bool {
 		}
 		c.fault("the cursor file cannot be written", err)
 		err = nil
-		if !sleep(ctx, faultRetry) {
+		if !sleep.For(ctx, faultRetry) {
 			return false
 		}
 	}
@@ -249,6 +250,3 @@ func (c *cursor) status() SinkStatus {
 	}
 	return s
 }
-
-// sleep waits for d; false when ctx ended before.
-func sleep(ctx context.Context, d time.Duration) bool { return sleepUntil(ctx, nil, d, nil) == nil }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"narad.example/narad/meta"
+	"narad.example/narad/sleep"
 	"narad.example/narad/slots"
 )
 
@@ -89,14 +90,14 @@ func (r *Runner) live(ctx context.Context, e *entry, log *slog.Logger) {
 				log.Error("the cursor cannot start, tried again every 30 s", "error", err)
 			}
 			failed = true
-			sleep(ctx, faultRetry)
+			sleep.For(ctx, faultRetry)
 			continue
 		}
 		failed = false
 		e.cursor.Store(c)
 		c.run(ctx)
 		e.cursor.Store(nil)
-		sleep(ctx, reopenWait)
+		sleep.For(ctx, reopenWait)
 	}
 }
 
@@ -113,7 +114,7 @@ func (r *Runner) confirm(ctx context.Context, s spec, log *slog.Logger) bool {
 		if err != nil && !failed && ctx.Err() == nil {
 			log.Warn("the cursor waits for the leader to confirm it", "error", err)
 		}
-		if !sleep(ctx, confirmRetry) {
+		if !sleep.For(ctx, confirmRetry) {
 			return false
 		}
 	}

@@ -3,6 +3,8 @@ package fanout
 import (
 	"context"
 	"time"
+
+	"narad.example/narad/sleep"
 )
 
 // This file is what retention takes before the cursor has shipped it: the only loss there is. It is logged, counted and made durable within
@@ -61,7 +63,7 @@ func (c *cursor) wait(ctx context.Context) bool {
 	case ctx.Err() == nil && waiting.Err() != nil:
 		c.dropBehind(ctx)
 	default:
-		sleep(ctx, stopRetry)
+		sleep.For(ctx, stopRetry)
 	}
 	return false
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"narad.example/narad/meta"
+	"narad.example/narad/sleep"
 )
 
 // scan notes what lies on the disk at the start.
@@ -101,7 +102,7 @@ func (m *Moves) clean(ctx context.Context, at place) {
 		}
 		m.o.Logger.Warn("the files of a partition that moved away stay for now", slog.String("topic_id", at.topicID),
 			slog.Int("partition", at.partition), slog.Any("error", err))
-		pause(ctx, retryAfter)
+		sleep.For(ctx, retryAfter)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"narad.example/narad/meta"
 	"narad.example/narad/partition"
+	"narad.example/narad/sleep"
 	"narad.example/narad/vfs"
 	"narad.example/narad/wire"
 )
@@ -288,7 +289,7 @@ func (m *Moves) withdraw(ctx context.Context, at place, mv meta.Move, f *freeze)
 		m.o.Logger.Warn("a frozen partition waits for the leader to say who owns it", slog.String("topic_id", at.topicID),
 			slog.Int("partition", at.partition), slog.Any("error", err))
 		m.silence(ctx, at, f)
-		pause(ctx, retryAfter)
+		sleep.For(ctx, retryAfter)
 	}
 	m.mu.Lock()
 	f.withdrawing = false

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -28,7 +29,7 @@ func (in *incoming) takeOver(ctx context.Context, cause error) error {
 		}
 		in.token = "" // these questions are not to prolong the freeze
 		in.show(func(w *wire.MoveWorker) { w.LastError, w.Blocked = cause.Error(), blockedTakeOver })
-		if !pause(ctx, retryAfter) {
+		if !sleep.For(ctx, retryAfter) {
 			return ctx.Err()
 		}
 	}

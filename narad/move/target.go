@@ -12,6 +12,7 @@ import (
 
 	"narad.example/narad/meta"
 	"narad.example/narad/partition"
+	"narad.example/narad/sleep"
 	"narad.example/narad/vfs"
 	"narad.example/narad/wire"
 )
@@ -78,7 +79,7 @@ func (m *Moves) receive(ctx context.Context, at place, id string) {
 			log.Error("a move of a partition to this node is given up: it made no progress", slog.String("from", in.from), slog.Any("error", err))
 			return
 		}
-		pause(ctx, wait)
+		sleep.For(ctx, wait)
 	}
 	if in.mine() { // the change came during the pause
 		outcome = Completed
@@ -162,7 +163,7 @@ func (in *incoming) fill(ctx context.Context) error {
 			return err
 		}
 		in.token = ""
-		if !pause(ctx, retryAfter) { // the source thawed and took records: the copy goes on
+		if !sleep.For(ctx, retryAfter) { // the source thawed and took records: the copy goes on
 			return ctx.Err()
 		}
 	}
@@ -323,7 +324,7 @@ func (in *incoming) flip(ctx context.Context) error {
 		case now == nil && mv.Attempt != in.attempt:
 			return errLost
 		}
-		pause(ctx, retryAfter)
+		sleep.For(ctx, retryAfter)
 	}
 	return ctx.Err()
 }

@@ -8,6 +8,7 @@ import (
 
 	"narad.example/narad/meta"
 	"narad.example/narad/metrics"
+	"narad.example/narad/sleep"
 	"narad.example/narad/vfs"
 )
 
@@ -41,10 +42,8 @@ func repeat(pause time.Duration, do func(context.Context)) func(context.Context)
 	return func(ctx context.Context) error {
 		for {
 			do(ctx)
-			select {
-			case <-ctx.Done():
+			if !sleep.For(ctx, pause) {
 				return nil
-			case <-time.After(pause):
 			}
 		}
 	}

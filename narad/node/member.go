@@ -12,6 +12,7 @@ import (
 	"narad.example/narad/cluster"
 	"narad.example/narad/meta"
 	"narad.example/narad/peer"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -128,10 +129,8 @@ func (m *member) lead(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 20*time.Millisecond) {
 			return fmt.Errorf("the single node did not become leader: %w", err)
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"narad.example/narad/cluster"
 	"narad.example/narad/meta"
 	"narad.example/narad/peer"
+	"narad.example/narad/sleep"
 )
 
 // peers are the nodes of cluster.peers by ID, with the address of their Raft.
@@ -159,10 +160,8 @@ const aroundEvery = 10 * time.Second
 func (m *member) lookAround(ctx context.Context) error {
 	told := false
 	for {
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, aroundEvery) {
 			return nil
-		case <-time.After(aroundEvery):
 		}
 		if m.hears() || len(m.meta.Servers()) == 0 {
 			continue

@@ -25,6 +25,7 @@ import (
 	"narad.example/narad/remote/outbound"
 	"narad.example/narad/remote/vault"
 	"narad.example/narad/schema"
+	"narad.example/narad/sleep"
 	"narad.example/narad/vfs"
 	"narad.example/narad/wire"
 )
@@ -237,9 +238,6 @@ func (n *Node) ensureRoot(ctx context.Context) error {
 			return fmt.Errorf("making the root admin: %w", err)
 		}
 		n.log.Debug("the root admin is not there yet", slog.Any("error", err))
-		select {
-		case <-ctx.Done():
-		case <-time.After(200 * time.Millisecond):
-		}
+		sleep.For(ctx, 200*time.Millisecond)
 	}
 }

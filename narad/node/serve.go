@@ -17,6 +17,7 @@ import (
 	"narad.example/narad/ask"
 	"narad.example/narad/audit"
 	"narad.example/narad/cluster"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -95,10 +96,7 @@ func (n *Node) firstLook(ctx context.Context) error {
 			n.member.tellLost()
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(lookAgain):
-		}
+		sleep.For(ctx, lookAgain)
 	}
 	return nil
 }

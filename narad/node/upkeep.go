@@ -12,6 +12,7 @@ import (
 	"narad.example/narad/ask"
 	"narad.example/narad/meta"
 	"narad.example/narad/schema"
+	"narad.example/narad/sleep"
 )
 
 // upkeep clears away what partitions and deleted topics leave.
@@ -38,10 +39,8 @@ func (u *upkeep) retain(ctx context.Context) error {
 		case <-tick.C:
 		}
 		if u.wall().Round(0).Sub(wall)-time.Since(began) > retentionEvery {
-			select {
-			case <-ctx.Done():
+			if !sleep.For(ctx, clockDoubt) {
 				return nil
-			case <-time.After(clockDoubt):
 			}
 		}
 		for t, p := range u.owned.all() {

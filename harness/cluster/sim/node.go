@@ -15,6 +15,7 @@ import (
 	"narad.example/harness/cluster"
 	"narad.example/narad/config"
 	"narad.example/narad/node"
+	"narad.example/narad/sleep"
 	"narad.example/narad/vfs"
 )
 
@@ -105,10 +106,7 @@ func (n *machine) StartSlowly(ctx context.Context, still time.Duration) error {
 	awake := make(chan struct{})
 	go func() {
 		defer close(awake)
-		select {
-		case <-time.After(still):
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, still)
 		n.host.Freeze(false)
 	}()
 	err := n.Start(ctx)

@@ -16,6 +16,7 @@ import (
 	"narad.example/narad/bubble"
 	"narad.example/narad/remote/outbound"
 	"narad.example/narad/remote/target"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -105,9 +106,7 @@ func (ch *chaos) aside(ctx context.Context, r *outbound.Request) (*outbound.Answ
 		kind, delay = 0, time.Millisecond
 	}
 	ch.mu.Unlock()
-	select {
-	case <-time.After(delay):
-	case <-ctx.Done():
+	if !sleep.For(ctx, delay) {
 		return nil, failure(outbound.Canceled)
 	}
 	switch {

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -82,7 +83,7 @@ func (p *publisher) pace(ctx context.Context) {
 		p.began = time.Now()
 	} else if p.rate > 0 {
 		due := p.began.Add(time.Duration(float64(p.stored) * float64(time.Second) / p.rate))
-		_ = sleep(ctx, time.Until(due)) // the request that follows fails with it
+		sleep.For(ctx, time.Until(due)) // the request that follows fails with it
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -131,7 +132,7 @@ func (r *reading) peek(ctx context.Context) error {
 			last = time.Now()
 		case !r.endless() && time.Since(last) >= r.wait:
 			return errNoRecord
-		case sleep(ctx, peekEvery) != nil:
+		case !sleep.For(ctx, peekEvery):
 			return ctx.Err()
 		}
 	}

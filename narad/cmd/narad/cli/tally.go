@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 )
 
 // tally counts the requests of one kind, with their times in steps of 1 %.
@@ -63,7 +64,7 @@ func (t *tally) fail(ctx context.Context, err error) error {
 	if errors.As(err, &refused) {
 		pause = max(pause, refused.RetryAfter)
 	}
-	_ = sleep(ctx, pause) // the caller sees the end too
+	sleep.For(ctx, pause) // the caller sees the end too
 	_, final := askAgain(err)
 	return final
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"narad.example/narad/client"
+	"narad.example/narad/sleep"
 	"narad.example/narad/wire"
 )
 
@@ -104,19 +105,10 @@ func (w *waiting) run(cmd *cobra.Command, c *client.Client) error {
 		if reached {
 			pause = min(pause, w.stable-time.Since(since))
 		}
-		if sleep(ctx, pause) != nil {
+		if !sleep.For(ctx, pause) {
 			return &ExitError{exitTimedOut, fmt.Errorf("%s: timed out (%s)", w.child, last)}
 		}
 	}
-}
-
-// sleep returns after a time, or with an error once ctx has ended.
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err()
 }
 
 // askAgain turns what may pass, no answer among it, into words, and leaves a refusal of the request itself an error.
