@@ -63,7 +63,7 @@ func TestACopyAsksAhead(t *testing.T) {
 					require.NoError(t, err)
 				}
 				net := &slow{Caller: r}
-				r.nodes["b"].moves.o.Caller = net
+				r.nodes["b"].moves.Load().o.Caller = net
 				r.begin()
 				r.eventually("the move's end", func() bool { return r.owner() == "b" })
 				for _, payload := range r.nodes["b"].stored() {

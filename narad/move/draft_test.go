@@ -39,7 +39,7 @@ func TestACopyThatDoesNotSync(t *testing.T) {
 	inBubble(t, func(t *testing.T, r *rig) {
 		b, times := r.nodes["b"], 0
 		r.fill(records(0, 30))
-		b.moves.o.At = func(_ context.Context, s Step) {
+		b.moves.Load().o.At = func(_ context.Context, s Step) {
 			if s != Cleaned {
 				return
 			}

@@ -25,7 +25,7 @@ func (r *rig) arrived(want []string) {
 	a, b := r.nodes["a"], r.nodes["b"]
 	r.eventually("b owns it", func() bool { return r.owner() == "b" })
 	r.eventually("a has nothing of it", func() bool { return !a.hasFiles() })
-	r.eventually("b serves", func() bool { c, q := b.holds(); return !c && !q && b.moves.Serves("00aa", 0) })
+	r.eventually("b serves", func() bool { c, q := b.holds(); return !c && !q && b.moves.Load().Serves("00aa", 0) })
 	require.Equal(r.t, want, b.stored())
 	require.NoError(r.t, b.commit("later"))
 	require.ErrorIs(r.t, a.commit("never"), errNotThere)
@@ -35,10 +35,10 @@ func (r *rig) arrived(want []string) {
 func (r *rig) stays(want []string) {
 	r.t.Helper()
 	a, b := r.nodes["a"], r.nodes["b"]
-	r.eventually("a serves", func() bool { c, q := a.holds(); return !c && !q && a.moves.Serves("00aa", 0) })
+	r.eventually("a serves", func() bool { c, q := a.holds(); return !c && !q && a.moves.Load().Serves("00aa", 0) })
 	require.Equal(r.t, "a", r.owner())
 	require.Equal(r.t, want, a.stored())
-	r.eventually("b has nothing", func() bool { return b.moves == nil || !b.hasFiles() })
+	r.eventually("b has nothing", func() bool { return b.moves.Load() == nil || !b.hasFiles() })
 }
 
 // The new owner says once that a partition has come, also when its replica has the change before the leader's answer, as it has on a follower.
@@ -71,7 +71,7 @@ func TestAMoveTakesRecordsAndFiles(t *testing.T) {
 		_, err := b.disk.Stat("/topics/00aa/0/other")
 		require.Error(t, err)
 		r.do(meta.StartMove{TopicID: "00aa", From: "b", To: "a", MoveID: meta.NewID()})
-		r.eventually("it is back", func() bool { return r.owner() == "a" && !b.hasFiles() && a.moves.Serves("00aa", 0) })
+		r.eventually("it is back", func() bool { return r.owner() == "a" && !b.hasFiles() && a.moves.Load().Serves("00aa", 0) })
 		require.Equal(t, append(records(0, 40), "later"), a.stored())
 	})
 }
@@ -131,7 +131,7 @@ func TestAnAmbiguousFlip(t *testing.T) {
 			a.start()
 			time.Sleep(10 * time.Minute)
 			require.ErrorIs(t, a.commit("too early"), ErrFrozen, "the flip may still come")
-			require.False(t, a.moves.Serves("00aa", 0))
+			require.False(t, a.moves.Load().Serves("00aa", 0))
 			r.leader(true)
 			require.NoError(t, r.apply(r.held[0]), "and it does")
 			b.start()
@@ -171,7 +171,7 @@ func TestATargetThatDies(t *testing.T) {
 				r.lost = nil
 				r.leader(true)
 				if s == Fenced {
-					r.eventually("it serves", func() bool { return a.moves.Serves("00aa", 0) })
+					r.eventually("it serves", func() bool { return a.moves.Load().Serves("00aa", 0) })
 					r.fill(records(10, 1))
 				}
 				b.start()
@@ -216,7 +216,7 @@ func TestASourceThatThawsAndTakesMore(t *testing.T) {
 	inBubble(t, func(t *testing.T, r *rig) {
 		r.fill(records(0, 10))
 		slow := true
-		r.nodes["b"].moves.o.At = func(_ context.Context, s Step) {
+		r.nodes["b"].moves.Load().o.At = func(_ context.Context, s Step) {
 			if s == Frozen && slow {
 				slow = false
 				time.Sleep(FreezeTTL + time.Second)
@@ -237,7 +237,7 @@ func TestAFreezeWaitsForCommits(t *testing.T) {
 	inBubble(t, func(t *testing.T, r *rig) {
 		a := r.nodes["a"]
 		r.fill(records(0, 1))
-		leave, err := a.moves.Enter("00aa", 0)
+		leave, err := a.moves.Load().Enter("00aa", 0)
 		require.NoError(t, err)
 		r.begin()
 		r.eventually("the gate is closed", func() bool { return a.commit("x") != nil })

@@ -52,7 +52,7 @@ type unit struct {
 	id     string
 	disk   *vfs.Mem
 	store  *partition.Store
-	moves  *Moves
+	moves  atomic.Pointer[Moves] // nil while the node is dead
 	cancel context.CancelFunc
 	done   chan struct{}
 
@@ -159,8 +159,8 @@ func (r *rig) leader(there bool) {
 
 // Call reaches a node that runs.
 func (r *rig) Call(ctx context.Context, node, op string, body, room []byte, limit time.Duration) ([]byte, error) {
-	u := r.nodes[node]
-	if u.moves == nil || ctx.Err() != nil || r.parted.Load() {
+	m := r.nodes[node].moves.Load()
+	if m == nil || ctx.Err() != nil || r.parted.Load() {
 		return nil, errNotThere
 	}
 	if r.older {
@@ -169,9 +169,9 @@ func (r *rig) Call(ctx context.Context, node, op string, body, room []byte, limi
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if op != OpRead {
-		return u.moves.Handle(op)(ctx, body)
+		return m.Handle(op)(ctx, body)
 	}
-	head, records, done, err := u.moves.Read(ctx, body)
+	head, records, done, err := m.Read(ctx, body)
 	if err != nil {
 		return nil, err
 	}
@@ -183,12 +183,13 @@ func (u *unit) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	u.cancel, u.done, u.held = cancel, make(chan struct{}), map[string]int{}
 	u.store = partition.NewStore(partition.StoreOptions{FS: u.disk, Dir: "/topics"})
-	u.moves = New(Options{
+	m := New(Options{
 		NodeID: u.id, State: u.r.state, Leader: u.r, Store: u.store, FS: u.disk, Cursors: cursors{u}, Consumers: consumers{u},
 		Caller: u.r, Logger: u.log.Logger(), At: u.at, DataDir: "/topics",
 	})
-	u.moves.Begin()
-	m, done := u.moves, u.done
+	m.Begin()
+	u.moves.Store(m)
+	done := u.done
 	go func() {
 		defer close(done)
 		_ = m.Run(ctx) // it returns nil
@@ -200,10 +201,9 @@ func (u *unit) logged(words string) int { return strings.Count(u.log.String(), w
 
 // kill ends the node, as a kill of its process: what it knew is gone.
 func (u *unit) kill() {
-	if u.moves == nil {
+	if u.moves.Swap(nil) == nil {
 		return
 	}
-	u.moves = nil
 	u.cancel()
 	<-u.done
 	require.NoError(u.r.t, u.store.Close())
@@ -232,7 +232,7 @@ func (u *unit) at(ctx context.Context, s Step) {
 
 // commit commits one record as node's rooms do.
 func (u *unit) commit(payload string) error {
-	leave, err := u.moves.Enter("00aa", 0)
+	leave, err := u.moves.Load().Enter("00aa", 0)
 	if err != nil {
 		return err
 	}

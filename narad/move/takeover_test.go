@@ -14,7 +14,7 @@ import (
 // beginUntil begins the move, has something happen at a step, once, and returns when it has.
 func (r *rig) beginUntil(step Step, happen func()) {
 	done := make(chan struct{})
-	r.nodes["b"].moves.o.At = func(_ context.Context, s Step) {
+	r.nodes["b"].moves.Load().o.At = func(_ context.Context, s Step) {
 		if s == step {
 			step = ""
 			happen()
@@ -77,8 +77,8 @@ func TestASourceThatIsCutOff(t *testing.T) {
 			time.Sleep(TakeOverAfter - time.Second)
 			require.ErrorIs(t, a.commit("left behind"), ErrFrozen)
 			cursors, consumers := a.holds()
-			require.True(t, cursors && consumers && !a.moves.Serves("00aa", 0))
-			require.Equal(t, blockedTakeOver, r.nodes["b"].moves.Workers()[0].Blocked)
+			require.True(t, cursors && consumers && !a.moves.Load().Serves("00aa", 0))
+			require.Equal(t, blockedTakeOver, r.nodes["b"].moves.Load().Workers()[0].Blocked)
 			r.arrived(records(0, 10))
 		})
 	}
@@ -116,7 +116,7 @@ func TestACopyOutlivesTheSourcesDisk(t *testing.T) {
 		})
 		r.arrived(nil)
 		b.write("0.log.torn-7", "cut")
-		q := b.moves.Quarantine()
+		q := b.moves.Load().Quarantine()
 		require.Equal(t, 2, q.Copies)
 		require.Equal(t, 3+q.List[1].Bytes, q.Bytes)
 		require.NoError(t, b.store.Remove("00aa", 0))
