@@ -9,7 +9,6 @@ import (
 
 	"narad.example/harness/cluster"
 	"narad.example/harness/ledger"
-	"narad.example/narad/client"
 	"narad.example/narad/sleep"
 	"narad.example/scenarios"
 )
@@ -55,7 +54,7 @@ func (c *churn) run(ctx context.Context) {
 	}
 	<-c.hurry.Done()
 	for _, l := range abandoned {
-		c.sweep(ctx, deletion(l.child()), deletion(l.name), l.dismissal())
+		c.sweep(ctx, deleteTopic(l.child()), deleteTopic(l.name), l.dismissal())
 	}
 }
 
@@ -118,8 +117,4 @@ func (c *churn) sweep(ctx context.Context, deletions ...request) {
 			return status != 0 && status < http.StatusInternalServerError
 		})
 	}
-}
-
-func deletion(topic string) request {
-	return request{action: "topic.delete", target: topic, do: func(ctx context.Context, c *client.Client) error { return c.DeleteTopic(ctx, topic, false) }}
 }

@@ -32,14 +32,14 @@ func (l *life) tenancy() []trial {
 		{"the same schema again", schema, http.StatusOK, ""},
 		{"a look at the owned topic", l.lookAtOwner(), http.StatusOK, ownership(owner.name, 2)},
 		{"consuming up to its limits", l.exhaust(), http.StatusOK, " [0 1] [2] [] [] [3 4 5]"},
-		{"deleting its child as the owner", deletion(l.child()).by(owner), http.StatusNoContent, ""},
+		{"deleting its child as the owner", deleteTopic(l.child()).by(owner), http.StatusNoContent, ""},
 		{"deleting its owner", l.dismissal(), http.StatusNoContent, ""},
 		{"a look at the topic of a deleted user", l.lookAtOwner(), http.StatusOK, ownership("", 2)},
 		{"creating a user of the same name", hiring(namesake), http.StatusCreated, ""},
 		{"the namesake's topics", l.list(1).by(namesake), http.StatusOK, " []"},
-		{"a delete by the namesake", deletion(l.name).by(namesake), http.StatusForbidden, ""},
+		{"a delete by the namesake", deleteTopic(l.name).by(namesake), http.StatusForbidden, ""},
 		{"deleting the namesake", l.dismissal(), http.StatusNoContent, ""},
-		{"deleting it", deletion(l.name), http.StatusNoContent, ""},
+		{"deleting it", deleteTopic(l.name), http.StatusNoContent, ""},
 	}
 }
 
