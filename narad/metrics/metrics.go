@@ -98,7 +98,6 @@ func newRemote(f *factory) Remote {
 
 // Broker counts the node around the sender.
 type Broker struct {
-	unfollowed
 	Errors              *prometheus.CounterVec
 	BudgetRefused       prometheus.Counter
 	HTTPInFlight        prometheus.Gauge
@@ -111,6 +110,13 @@ type Broker struct {
 	ConsumerLag         *prometheus.GaugeVec
 	MovesBlocked        *prometheus.GaugeVec
 	DecommissionBlocked *prometheus.GaugeVec
+
+	// The rest is for programs that use a Set without a catalog. Set.Follow takes it off the page: a node counts in Topics, Calls and Queue.
+	BytesProduced, Consumed, BytesConsumed, Extended, Nacked, ConsumeEmpty, ConsumerDropped prometheus.Counter
+
+	Produced, ProduceRejections, HTTPRequests *prometheus.CounterVec
+	ConsumeWait, HTTPSeconds, FsyncSeconds    *prometheus.HistogramVec
+	InFlight, AckedAhead, OldestUnconsumed    *prometheus.GaugeVec
 }
 
 func newBroker(f *factory) Broker {

@@ -56,7 +56,8 @@ func Simulated() *Set {
 		factory: f, Fanout: newFanout(f), Remote: newRemote(f), Broker: newBroker(f), Queue: newQueue(f), Schema: newSchema(f),
 		Storage: newStorage(f), Raft: newRaft(f), Cluster: newCluster(f),
 	}
-	s.Broker.unfollowed, s.untilFollow = newUnfollowed(before), before.registry
+	s.Broker.addUnfollowed(before)
+	s.untilFollow = before.registry
 	s.Collect(s.untilFollow)
 	return s
 }
