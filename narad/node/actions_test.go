@@ -28,7 +28,7 @@ func TestAdminActionsOnARunningLink(t *testing.T) {
 		require.True(t, e.Paused)
 		p.produce(12, 30)
 		b.eventually("committed", func() bool { return p.source.count("orders") == 30 })
-		time.Sleep(time.Minute)
+		time.Sleep(70 * time.Second) // past the instant in which the node closes an idle connection
 		require.Equal(t, 12, p.target.count("orders"), "a paused link sends nothing")
 
 		stub, err = c.Resume(client.WithRequestID(t.Context(), "00000000000000b2"), "orders", "orders-dr", false)

@@ -96,7 +96,6 @@ func newBubble(t *testing.T) *bubble {
 	from := b.net.Host("client")
 	b.http = &http.Client{Transport: &http.Transport{
 		MaxIdleConnsPerHost: 64,
-		IdleConnTimeout:     47 * time.Second, // before the node closes it, which a request in the same instant would meet
 		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			return from.Dial(ctx, network, addr, nil)
 		},
